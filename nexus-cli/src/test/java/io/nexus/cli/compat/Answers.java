@@ -33,6 +33,8 @@ final class Answers {
             "why",
             "message",
             "summary",
+            "waiting_summary",
+            "obstacles",
             "time_warnings",
             "expected_end",
             "as_of",

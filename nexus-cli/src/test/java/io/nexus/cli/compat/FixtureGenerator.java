@@ -96,6 +96,7 @@ public final class FixtureGenerator {
         try (ShiftedNode node = new ShiftedNode(launcher, data, ports, firstPartTime)) {
             Workload.writeFirstPart(caller);
             bngs.writeFirstPart(caller);
+            TableTimerWorkload.write(caller);
             security.create(caller);
             awaitUsageSample(data, firstPartTime);
             caller.requireCommand("nexus backup", fixtures.backup("full"));
@@ -105,6 +106,7 @@ public final class FixtureGenerator {
             stepClock(node);
             Workload.writeSecondPart(caller);
             bngs.writeSecondPart(caller);
+            PoolGrowthWorkload.write(caller);
             awaitUsageSample(data, secondPartTime);
             await().atMost(TIMEOUT)
                     .until(() ->
@@ -232,7 +234,8 @@ public final class FixtureGenerator {
 
     /** The BNGs send their new tables last, because a new table makes the token of the open one invalid. */
     private List<String> questions(List<String> tokenRequests) {
-        return Stream.of(Workload.questions(), tokenRequests, bngs.questionsWithTables())
+        return Stream.of(
+                        Workload.questions(), tokenRequests, bngs.questionsWithTables(), PoolGrowthWorkload.NEXT_WRITES)
                 .flatMap(List::stream)
                 .toList();
     }

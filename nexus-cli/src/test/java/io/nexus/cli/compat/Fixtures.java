@@ -53,6 +53,10 @@ record Fixtures(Path directory) {
         return fromLevel4().contains(this);
     }
 
+    boolean hasLevel5() {
+        return fromLevel(5).contains(this);
+    }
+
     Path dataArchive() {
         return directory.resolve("data.zip");
     }

@@ -1,5 +1,7 @@
 package io.nexus.cli.compat;
 
+import static org.awaitility.Awaitility.await;
+
 import io.nexus.api.client.NexusClient;
 import io.nexus.cli.transfer.InterruptedSplit;
 import io.nexus.statemachine.command.Command;
@@ -8,6 +10,7 @@ import io.nexus.statemachine.command.SessionCommand.EndBngSessions;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Orphan;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.RowKeys;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +19,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Fills {@link IncidentFiles} with a step of the log's time, a collision, an interrupted split and a queued BNG restart.
+ * Fills {@link IncidentFiles} with a step of the log's time, a collision, an interrupted split, a pool that waits for lost
+ * leases, and a queued BNG restart.
  * {@link #main} runs in its own JVM, because its embedded node needs a shifted clock.
  */
 final class IncidentWorkload {
@@ -57,6 +61,7 @@ final class IncidentWorkload {
             node.confirmClock();
             workload.collide();
             workload.interruptSplit();
+            workload.awaitLostLeases();
             workload.queueRestart();
         }
     }
@@ -92,6 +97,24 @@ final class IncidentWorkload {
         try (NexusClient client = new NexusClient(List.of(caller.ports().grpc()), TIMEOUT)) {
             InterruptedSplit.create(client, files.receipts(), "pool-10-1-0-0", ranges);
         }
+    }
+
+    /** Lets the only BNG of a learning pool release its only lease. The pool then waits until the BNG's lost leases have expired. */
+    private void awaitLostLeases() throws IOException, InterruptedException {
+        Workload.write(caller, """
+                nexus pool create outlasting --cidr 100.67.0.0/29 --all-addresses --ttl LIFETIME TERMS
+                POST /allocate {"subscriber_id":"tia","pool_id":"outlasting","gateway_id":"east"}
+                nexus pool learn outlasting
+                POST /renew {"subscriber_id":"tia","pool_id":"outlasting","gateway_id":"east"}
+                POST /release {"subscriber_id":"tia","pool_id":"outlasting","gateway_id":"east"}
+                """);
+        PoolEntry pool = internals.pools().byId("outlasting");
+        byte[] key = RowKeys.learning(pool.instance());
+        await().atMost(TIMEOUT).until(() -> {
+            // A pool notices the release only with a log entry of a later second.
+            internals.submit(pool.segment(), new Command.Tick());
+            return LearningRow.decode(internals.row(pool.segment(), key)).loss().leasesEndMillis() != 0;
+        });
     }
 
     /** Queues a restart, as a node does for a BNG with thousands of leases. Two leases of bng-1 stay in the queue. */

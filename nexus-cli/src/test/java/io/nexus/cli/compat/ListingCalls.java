@@ -1,5 +1,6 @@
 package io.nexus.cli.compat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.Grpc;
@@ -9,6 +10,7 @@ import io.grpc.StatusRuntimeException;
 import io.nexus.api.v1.BngServiceGrpc;
 import io.nexus.api.v1.ListingRequest;
 import io.nexus.api.v1.ListingResponse;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -16,6 +18,13 @@ import java.util.concurrent.TimeUnit;
 /** Sends a {@link Caller}'s requests to the RPCs of session listings, which have no HTTP route. */
 final class ListingCalls {
     private ListingCalls() {}
+
+    /** Begins a session listing, and returns the JSON fields that its further steps need. */
+    static String begin(Caller caller, String bng, String pool) throws IOException, InterruptedException {
+        String fields = "\"bng\":\"" + bng + "\",\"pool_id\":\"" + pool + "\"";
+        String response = caller.require("RPC CompareListing {" + fields + "}");
+        return fields + ",\"token\":" + new ObjectMapper().readTree(response).required("token");
+    }
 
     /** Takes the request as JSON. The reply has the gRPC status code, and the response as JSON. */
     static Caller.Reply send(String target, String method, String json, Duration timeout)

@@ -24,6 +24,9 @@ class ReleasedIncidentsTest {
             assertCollisionCanBeDismissed(caller);
             assertImportCompletesTheSplit(caller, files);
             assertClockStepHasEndedNoLease(caller);
+            if (release.hasLevel5()) {
+                assertPoolStillWaitsForLostLeases(caller);
+            }
             caller.require("nexus verify");
         }
     }
@@ -53,6 +56,12 @@ class ReleasedIncidentsTest {
                 .contains("lee", "file_allocation");
         assertThat(caller.require("GET /api/v1/groups/imported")).contains("pool-10-1-0-0-1", "pool-10-1-0-0-2");
         assertThat(caller.require("GET /api/v1/pools")).doesNotContain("nexus-import-split", "import.closed");
+    }
+
+    private static void assertPoolStillWaitsForLostLeases(Caller caller) throws Exception {
+        assertThat(caller.send("POST /allocate {\"subscriber_id\":\"new\",\"pool_id\":\"outlasting\"}")
+                        .body())
+                .contains("SEGMENT_RECOVERING");
     }
 
     /** The lease had one day left when the log's time stepped by ten days. */

@@ -56,6 +56,9 @@ class ReleasedSecurityTest {
             if (release.hasLevel4()) {
                 assertKeyIsBoundToItsBng(caller);
             }
+            if (release.hasLevel5()) {
+                assertKeyHasTheRoleListing(caller);
+            }
             assertThat(lookUpWithKey(caller, "leaked").errorOutput()).contains("revoked");
             assertThat(caller.command("nexus lookup ann --timeout 2 --profile", files.profile("stolen"))
                             .status())
@@ -111,6 +114,12 @@ class ReleasedSecurityTest {
                         .errorOutput())
                 .contains("south");
         caller.requireCommand(allocate, files.ca(), "--api-key-file", key, "--gateway", "south");
+    }
+
+    private void assertKeyHasTheRoleListing(Caller caller) {
+        assertThat(caller.requireCommand("nexus pool list --tls-ca", files.ca(), "--api-key-file", files.key("timer")))
+                .contains("timed");
+        assertThat(lookUpWithKey(caller, "timer").errorOutput()).contains("listing");
     }
 
     private Caller.Reply lookUpWithKey(Caller caller, String client) {

@@ -28,7 +28,7 @@ final class TokenRequests {
     static List<String> issue(Caller caller, NodePorts ports, SyncWorkload bngs)
             throws IOException, InterruptedException {
         String lastPage = bngs.openTable(caller);
-        String listing = beginListing(caller);
+        String listing = ListingCalls.begin(caller, "bng-2", "listed");
         String write = caller.require("POST /allocate {\"subscriber_id\":\"yan\",\"pool_id\":\"spare\"}");
         return List.of(
                 "GET /lookup?subscriber_id=yan&token=" + field(write, "token"),
@@ -40,12 +40,6 @@ final class TokenRequests {
                 lastPage,
                 "GET /lookup?subscriber_id=hob&owner=true",
                 "RPC CompareListing {" + listing + ",\"step\":\"COMPARE\"," + Workload.LISTED_SESSIONS + "}");
-    }
-
-    /** Begins a session listing of bng-2 in the pool {@code listed}, and returns the JSON fields that its further steps need. */
-    static String beginListing(Caller caller) throws IOException, InterruptedException {
-        String fields = "\"bng\":\"bng-2\",\"pool_id\":\"listed\"";
-        return fields + ",\"token\":\"" + field(caller.require("RPC CompareListing {" + fields + "}"), "token") + "\"";
     }
 
     private static String field(String json, String name) throws IOException {

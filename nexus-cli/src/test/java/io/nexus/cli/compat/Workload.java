@@ -145,6 +145,8 @@ final class Workload {
             GET /api/v1/blocks
             GET /api/v1/blocks?gateway=bng-4&format=text
             GET /api/v1/pools/paused
+            GET /api/v1/pools/timed
+            GET /api/v1/pools/grown
             GET /api/v1/bngs
             GET /api/v1/allocations?pool_id=quiet
             GET /api/v1/allocations?pool_id=synced
@@ -215,7 +217,8 @@ final class Workload {
 
     /** A BNG's session listing marks the address of a lease, and one that is free. */
     private static void markListedAddresses(Caller caller) throws IOException, InterruptedException {
-        caller.require("RPC ApplyListing {" + TokenRequests.beginListing(caller) + "," + LISTED_SESSIONS + "}");
+        caller.require(
+                "RPC ApplyListing {" + ListingCalls.begin(caller, "bng-2", "listed") + "," + LISTED_SESSIONS + "}");
     }
 
     /** An import that binds a block pauses the blocks of its pool. */
@@ -251,7 +254,9 @@ final class Workload {
             questions.add("GET /api/v1/history/" + ip + "?from=2020-01-01T00:00:00Z&to=2100-01-01T00:00:00Z");
         }
         questions.addAll(SyncWorkload.questionsBeforeTables());
+        questions.addAll(TableTimerWorkload.READS);
         questions.addAll(NEXT_WRITES.lines().toList());
+        questions.addAll(TableTimerWorkload.NEXT_WRITES);
         // A redial keeps its address, a policy rejects a second line, and a Stop frees the addresses for another line.
         questions.add(MAX_SECOND.login("B2"));
         questions.add(new BngLine(NED.user(), 3, 5).login("B5"));
