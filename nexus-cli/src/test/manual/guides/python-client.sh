@@ -45,6 +45,15 @@ grep "released $(sed -n 's/session up on //p' first.log)" third.log
 eventually grep 'end released OPERATOR' second.log
 kill "$second"
 
+# The example of the newest release runs with its own stubs.
+release=$(awk '!/^#/ { commit = $1 } END { print commit }' "$ROOT/.mvn/releases.txt")
+mkdir released
+git -C "$ROOT" archive "$release:nexus-api/src/main/protobuf" | tar -x -C released
+git -C "$ROOT" archive "$release:docs/examples" | tar -x -C released
+python -m grpc_tools.protoc -I released --python_out=released --grpc_python_out=released released/nexus/v1/{allocation,sync}.proto
+echo 'allocate loyal short' | python released/console.py bng-4 | grep 'allocate loyal 192'
+echo 'release loyal short' | python released/console.py bng-4 | grep 'end loyal HUNG_UP'
+
 # The BNG starts from its saved table while no node runs. The table then returns the leases that the backup lacks.
 kill -KILL "$node"
 wait "$node" || true

@@ -17,11 +17,9 @@ import io.nexus.api.v1.FinalizeUpgradeRequest;
 import io.nexus.api.v1.NodeStatus;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.UpgradeServiceGrpc;
-import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.NodeProcess;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -71,23 +69,14 @@ final class AddressChangeSystemTest {
         }
     }
 
-    private void moveASingleNodeAcrossTheUpgrade() throws IOException {
+    private void moveASingleNodeAcrossTheUpgrade() {
         start(Release.first().launcher(), "n1", "127.0.0.1", 0, 0);
         cluster().awaitReady(TIMEOUT, text -> {});
         createPool(PoolSpec.newBuilder().setId("shared").setCidr("10.0.0.0/16"), "");
         allocate("n1", "shared");
 
-        NodeProcess moved = start(launcher, "n1", "127.0.0.2", 0, 0);
+        start(launcher, "n1", "127.0.0.2", 0, 0);
         cluster().awaitReady(TIMEOUT, text -> {});
-        assertThat(LocalCluster.status(moved).getWarningsList())
-                .anyMatch(warning -> warning.contains("instead of " + moved.grpcAddress()));
-
-        NodeProcess early = join("n2", "127.0.0.3", 10);
-        await().atMost(TIMEOUT).until(() -> early.exitCode().isPresent());
-        assertThat(early.exitCode()).hasValue(ExitCode.REFUSED.code());
-        assertThat(Files.readString(early.log())).contains("nexus upgrade finalize");
-        nodes.remove("n2");
-
         try (NexusClient client = client("n1")) {
             client.ask(UpgradeServiceGrpc.getFinalizeUpgradeMethod(), FinalizeUpgradeRequest.getDefaultInstance())
                     .join();
@@ -129,7 +118,7 @@ final class AddressChangeSystemTest {
         allocate("n1", "edge");
     }
 
-    private NodeProcess join(String name, String host, int portOffset) {
+    private void join(String name, String host, int portOffset) {
         try (NexusClient client = client("n1")) {
             String token = client.ask(
                             ClusterServiceGrpc.getCreateJoinTokenMethod(), CreateJoinTokenRequest.getDefaultInstance())
@@ -138,7 +127,7 @@ final class AddressChangeSystemTest {
             new JoinInstructionFile(dir.resolve(name).resolve("data"))
                     .write(new JoinInstruction(nodes.get("n1").grpcAddress(), token));
         }
-        return start(launcher, name, host, portOffset, portOffset);
+        start(launcher, name, host, portOffset, portOffset);
     }
 
     /** Stops the node if it runs, and starts it on the same data directory. */

@@ -29,13 +29,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Upgrades a node with leases of BNGs on the API from feature level 3, and runs each build's Java client against the other build. */
+/** Upgrades a node with leases of BNGs on the API, and then runs the Java client of the release against this build. */
 class ApiUpgradeSystemTest {
-    private static final Release RELEASE = new Release("98f18a18", 3);
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final String POOL = "homes";
     private static final String STATIC_IP = "10.0.0.50";
@@ -44,6 +44,7 @@ class ApiUpgradeSystemTest {
     Path dir;
 
     private final Map<String, Allocation> before = new HashMap<>();
+    private int basePort;
     private NodeProcess node;
     private NexusClient client;
 
@@ -58,17 +59,35 @@ class ApiUpgradeSystemTest {
     }
 
     @Test
-    void leasesAndClients_workAcrossTheUpgrade() throws IOException, URISyntaxException {
-        int basePort = FreePorts.base();
-        start(RELEASE.launcher(), basePort);
-        Operator operator = Operator.inThisJvm(Map.of("NEXUS_SERVER", node.grpcAddress()));
-        operator.succeed("pool", "create", POOL, "--cidr", "10.0.0.0/24", "--ttl", "3600");
+    void leasesAndClientOfTheNewestRelease_workAfterTheUpgrade() throws IOException, URISyntaxException {
+        Release release = Release.newest().get(0);
+        startWithAPool(release);
+        assertCurrentGatewayWorks();
+        assertUpgradeKeepsLeasesAndClient(release);
+    }
+
+    /** Feature level 3 is the last one whose leases have no claims. */
+    @Tag("release")
+    @Test
+    void leasesAndClientOfLevel3_workAfterTheUpgrade() throws IOException, URISyntaxException {
+        Release release = Release.atLevel(3);
+        startWithAPool(release);
+        assertUpgradeKeepsLeasesAndClient(release);
+    }
+
+    private void startWithAPool(Release release) throws IOException {
+        basePort = FreePorts.base();
+        start(release.launcher());
+        new Operator(List.of(release.launcher().toString()), Map.of("NEXUS_SERVER", node.grpcAddress()))
+                .succeed("pool", "create", POOL, "--cidr", "10.0.0.0/24", "--ttl", "3600");
+    }
+
+    private void assertUpgradeKeepsLeasesAndClient(Release release) throws URISyntaxException {
         client.allocate(request("static", "").toBuilder()
                         .setIp(STATIC_IP)
                         .setAllocType(AllocType.ALLOC_TYPE_PERMANENT)
                         .build())
                 .join();
-        assertCurrentGatewayWorks();
         for (String subscriber : List.of("renewed", "moved", "released", "reclaimed", "static")) {
             before.put(
                     subscriber,
@@ -77,12 +96,12 @@ class ApiUpgradeSystemTest {
 
         client.close();
         assertThat(node.stop()).isTrue();
-        start(Path.of(System.getProperty("nexus.launcher")), basePort);
-        operator.succeed("upgrade", "finalize");
+        start(Path.of(System.getProperty("nexus.launcher")));
+        Operator.inThisJvm(Map.of("NEXUS_SERVER", node.grpcAddress())).succeed("upgrade", "finalize");
 
         before.forEach((subscriber, lease) -> assertThat(leases(subscriber)).containsExactly(lease));
         assertEarlierLeasesWork();
-        assertReleasedGatewayWorks();
+        assertReleasedGatewayWorks(release);
     }
 
     private void assertCurrentGatewayWorks() {
@@ -144,14 +163,14 @@ class ApiUpgradeSystemTest {
                 .containsExactly(before.get("reclaimed").getIp());
     }
 
-    private void assertReleasedGatewayWorks() throws URISyntaxException {
+    private void assertReleasedGatewayWorks(Release release) throws URISyntaxException {
         Path testClasses = Path.of(
                 getClass().getProtectionDomain().getCodeSource().getLocation().toURI());
         List<String> java = List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
-                RELEASE.launcher().getParent().resolveSibling("lib") + "/*" + File.pathSeparator + testClasses);
+                release.launcher().getParent().resolveSibling("lib") + "/*" + File.pathSeparator + testClasses);
 
         assertThat(new Operator(java, Map.of()).succeed(ReleasedGatewayProcess.class.getName(), node.grpcAddress()))
                 .contains(
@@ -164,7 +183,7 @@ class ApiUpgradeSystemTest {
                         "the redial is cached: true");
     }
 
-    private void start(Path launcher, int basePort) throws IOException {
+    private void start(Path launcher) {
         LocalCluster cluster = new LocalCluster(
                 1, dir, basePort, launcher, index -> Map.of("NEXUS_SEGMENTS", "1", "NEXUS_COMPILER", "quick"));
         node = cluster.node("n1");

@@ -119,7 +119,8 @@ class LogTailRecoverySystemTest {
     void survivorWithoutRows_recoversFromItsLogAlone_despiteCrashesDuringRecovery() throws IOException {
         try (NexusClient client = client(released.servers())) {
             createPool(client, "p", "10.0.0.0/24");
-            cli.succeed("group", "create", "only-in-the-meta-log", "p");
+            new Operator(List.of(Release.first().launcher().toString()), cli.environment())
+                    .succeed("group", "create", "only-in-the-meta-log", "p");
             allocateMany(client, "p", "s", 30, acknowledged);
             awaitStored(survivor, acknowledged.size());
         }

@@ -4,7 +4,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Upgrades a node behind FreeRADIUS from each older release. */
+/** Checks that the sessions, Class values and FreeRADIUS configuration of each older release work after finalizing. */
 @Tag("release")
 @ParameterizedClass
 @MethodSource(Release.OLDER)

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Stops three nodes for longer than the lease time, while the sessions behind a real FreeRADIUS stay up. The cluster begins
- * on the first release with feature level 1, so that some sessions also pass through an upgrade. The wall clock of the nodes
+ * on a release, so that some sessions also pass through an upgrade. The wall clock of the nodes
  * and of FreeRADIUS steps forward during the outage, and each test uses its own pool afterwards.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -58,13 +58,9 @@ class RadiusOutageSystemTest {
         SharedClock clock = new SharedClock(dir.resolve("clock"));
         Map<String, String> environment = new HashMap<>(clock.environment());
         environment.put("NEXUS_SEGMENTS", "2");
-        Release release = Release.all().stream()
-                .filter(each -> each.featureLevel() == 1)
-                .findFirst()
-                .orElseThrow();
         Path launcher = Path.of(System.getProperty("nexus.launcher"));
         int basePort = FreePorts.base();
-        released = new LocalCluster(3, dir, basePort, release.launcher(), environment);
+        released = new LocalCluster(3, dir, basePort, release().launcher(), environment);
         current = new LocalCluster(3, dir, basePort, launcher, environment);
         released.start();
         List<String> nodes =
@@ -104,6 +100,11 @@ class RadiusOutageSystemTest {
         clock.jump(OUTAGE);
         outageEndSeconds = Instant.now().plus(OUTAGE).getEpochSecond();
         start();
+    }
+
+    /** Returns the release on which the cluster begins. */
+    Release release() {
+        return Release.newest().get(0);
     }
 
     private void start() {

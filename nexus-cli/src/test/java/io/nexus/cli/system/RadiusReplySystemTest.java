@@ -136,7 +136,7 @@ class RadiusReplySystemTest {
     void ownAttributes_winWithAReleasedConfiguration(Release release) throws IOException {
         try (RadiusServer server = new RadiusServer(
                 dir.resolve(release.commit()),
-                release.freeRadiusConfiguration(),
+                release.extractFreeRadiusConfiguration(dir),
                 lab.httpAddresses(),
                 USERS,
                 Map.of())) {

@@ -207,7 +207,7 @@ class RadiusSystemTest extends RadiusSessionCases {
     private RadiusServer releasedServer(String name, Release release, Map<String, String> settings) throws IOException {
         return new RadiusServer(
                 dir.resolve(name + "-" + release),
-                release.freeRadiusConfiguration(),
+                release.extractFreeRadiusConfiguration(dir),
                 lab.httpAddresses(),
                 "",
                 settings);

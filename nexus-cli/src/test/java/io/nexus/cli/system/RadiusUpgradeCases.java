@@ -17,6 +17,7 @@ import io.nexus.statemachine.model.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
@@ -46,7 +47,7 @@ abstract class RadiusUpgradeCases extends RadiusSessionCases {
     private OldSession dualStack;
     private OldSession silent;
     private OldSession reporting;
-    private OldSession openedBeforeFinalizing;
+    private final List<OldSession> openedBeforeFinalizing = new ArrayList<>();
     private OldSession garbled;
     private OldSession shared;
     private OldSession redialling;
@@ -63,7 +64,7 @@ abstract class RadiusUpgradeCases extends RadiusSessionCases {
         LocalCluster released = new LocalCluster(1, dir, basePort, release.launcher(), SETTINGS);
         current = new LocalCluster(1, dir, basePort, launcher, SETTINGS);
         released.start();
-        lab = new RadiusLab(current, dir.resolve("radius"), release.freeRadiusConfiguration(), "", Map.of());
+        lab = new RadiusLab(current, dir.resolve("radius"), release.extractFreeRadiusConfiguration(dir), "", Map.of());
         released.awaitReady(READY, text -> {});
 
         dualStack = open(line -> line.with(POOLS, line.get(POOLS) + "," + lab.prefixPool(48)));
@@ -80,8 +81,11 @@ abstract class RadiusUpgradeCases extends RadiusSessionCases {
         assertThat(released.stop()).isTrue();
         current.start();
         current.awaitReady(READY, text -> {});
-        reporting.line.interim();
-        openedBeforeFinalizing = open(line -> line);
+        openedBeforeFinalizing.clear();
+        if (release.isServedBeforeFinalizing()) {
+            reporting.line.interim();
+            openedBeforeFinalizing.add(open(line -> line));
+        }
 
         Operator operator = new Operator(
                 List.of(launcher.toString()),
@@ -113,7 +117,9 @@ abstract class RadiusUpgradeCases extends RadiusSessionCases {
     void oldSessions_keepTheirAddresses_untilTheirStop() {
         Stream.of(dualStack, reporting, garbled).forEach(old -> old.line.interim());
 
-        for (OldSession old : List.of(dualStack, silent, reporting, openedBeforeFinalizing, garbled)) {
+        List<OldSession> sessions = new ArrayList<>(List.of(dualStack, silent, reporting, garbled));
+        sessions.addAll(openedBeforeFinalizing);
+        for (OldSession old : sessions) {
             old.pool.assertUsedOnlyBy(old.line);
             old.line.stop();
             assertThat(lab.leasesOf(old.line.get(USER))).as("%s", old.line).isEmpty();

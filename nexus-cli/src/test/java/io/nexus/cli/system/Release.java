@@ -2,11 +2,14 @@ package io.nexus.cli.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.cli.system.lab.Operator;
+import io.nexus.statemachine.model.FeatureLevel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A release in {@code .mvn/releases.txt}, with the files that {@code scripts/build-release} builds for it.
@@ -48,6 +51,14 @@ public record Release(String commit, int featureLevel) {
         return all.subList(0, all.size() - 1);
     }
 
+    /** Returns the release whose highest feature level is the given one. */
+    static Release atLevel(int featureLevel) {
+        return all().stream()
+                .filter(release -> release.featureLevel == featureLevel)
+                .findFirst()
+                .orElseThrow();
+    }
+
     /** Returns the first release, which supports only feature level 0 and has no write-ahead log. */
     public static Release first() {
         return all().get(0);
@@ -58,30 +69,26 @@ public record Release(String commit, int featureLevel) {
         return featureLevel > 0;
     }
 
-    /** The first two releases do not serve RADIUS over UDP. */
-    public boolean hasRadiusEndpoint() {
-        return featureLevel > 1;
-    }
-
-    /** The first four releases lack {@code SyncGateway}. */
-    public boolean hasSyncGateway() {
-        return featureLevel > 3;
+    /** True if this build accepts writes on the release's data before the upgrade is finalized. */
+    boolean isServedBeforeFinalizing() {
+        return featureLevel >= FeatureLevel.LOWEST_SERVED;
     }
 
     public Path launcher() {
-        return built("bin/nexus");
-    }
-
-    public Path freeRadiusConfiguration() {
-        return built("conf/freeradius");
-    }
-
-    private Path built(String file) {
-        Path path = REPOSITORY.resolve(".nexus/release").resolve(commit).resolve(file);
+        Path path = REPOSITORY.resolve(".nexus/release").resolve(commit).resolve("bin/nexus");
         assertThat(path)
                 .as("the build of %s: run scripts/build-release", commit)
                 .exists();
         return path;
+    }
+
+    /** Copies the release's FreeRADIUS configuration from the git history into a new directory, so that it needs no build. */
+    Path extractFreeRadiusConfiguration(Path parent) throws IOException {
+        Path dir = Files.createTempDirectory(parent, "freeradius-" + commit);
+        String script = "git -C \"$0\" archive \"$1:conf/freeradius\" | tar -x -C \"$2\"";
+        new Operator(List.of("bash", "-o", "pipefail", "-c", script), Map.of())
+                .succeed(REPOSITORY.toString(), commit, dir.toString());
+        return dir;
     }
 
     @Override

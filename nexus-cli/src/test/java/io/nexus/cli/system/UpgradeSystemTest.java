@@ -25,16 +25,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Upgrades real nodes from each release to this build. A release that has TLS runs with certificates and keys that it
- * created itself, and also serves RADIUS over HTTPS. One that has the RADIUS endpoint serves a BNG over UDP too,
- * and one that has {@code SyncGateway} serves a BNG that synchronizes.
+ * Upgrades three nodes one at a time from the newest release to this build, with certificates and keys that the release
+ * created. The load comes from the Java client, from RADIUS over HTTPS and UDP, and from a BNG that synchronizes.
+ * {@link FullRestartUpgradeSystemTest} upgrades from the older releases.
  */
 class UpgradeSystemTest {
     private static final Duration READY = Duration.ofMinutes(2);
@@ -56,7 +55,6 @@ class UpgradeSystemTest {
     private LedgerLoad load;
     private final List<RadiusLoad> radiusLoads = new ArrayList<>();
 
-    // Each is null for a release that lacks the feature.
     private LocalSecurity security;
     private UdpRadiusTransport udp;
     private SyncingBng syncing;
@@ -78,51 +76,9 @@ class UpgradeSystemTest {
     @ParameterizedTest
     @MethodSource(Release.NEWEST)
     void rollingUpgrade_withOneRollback_failsNoCallAndLosesNothing(Release from) throws IOException {
-        assertRollingUpgrade(from);
-    }
-
-    @Tag("release")
-    @ParameterizedTest
-    @MethodSource(Release.OLDER)
-    void rollingUpgrade_fromAnOlderRelease_failsNoCallAndLosesNothing(Release from) throws IOException {
-        assertRollingUpgrade(from);
-    }
-
-    @ParameterizedTest
-    @MethodSource(Release.NEWEST)
-    void bootstrap_withOneReleasedNode_startsAtTheLevelOfTheRelease(Release from) throws IOException {
-        assertMixedBootstrap(from);
-    }
-
-    @Tag("release")
-    @ParameterizedTest
-    @MethodSource(Release.OLDER)
-    void bootstrap_withANodeOfAnOlderRelease_startsAtItsLevel(Release from) throws IOException {
-        assertMixedBootstrap(from);
-    }
-
-    private void configure(Release from, int nodes) throws IOException {
-        release = from;
-        basePort = FreePorts.base();
-        released = new LocalCluster(nodes, dir, basePort, release.launcher(), this::settings);
-        current = new LocalCluster(nodes, dir, basePort, currentLauncher, this::settings);
-    }
-
-    private Map<String, String> settings(int node) {
-        Map<String, String> settings = new HashMap<>(udp == null ? Map.of() : udp.environment(node));
-        settings.put("NEXUS_SEGMENTS", SEGMENTS);
-        settings.put("NEXUS_COMPILER", "quick"); // No node lives long enough to gain from the C2 compiler.
-        return settings;
-    }
-
-    private void assertRollingUpgrade(Release from) throws IOException {
-        if (from.hasRadiusEndpoint()) {
-            udp = new UdpRadiusTransport(dir, 3, "udp");
-        }
+        udp = new UdpRadiusTransport(dir, 3, "udp");
         configure(from, 3);
-        if (release.hasTls()) {
-            secureWithTheRelease();
-        }
+        secureWithTheRelease();
         released.start();
         released.awaitReady(READY, text -> {});
         Operator oldCli = releasedCli("n3");
@@ -173,7 +129,9 @@ class UpgradeSystemTest {
         System.out.printf("[upgrade from %s] %d sessions, no failed call%n", release, load.sessions());
     }
 
-    private void assertMixedBootstrap(Release from) throws IOException {
+    @ParameterizedTest
+    @MethodSource(Release.NEWEST)
+    void bootstrap_withOneReleasedNode_startsAtTheLevelOfTheRelease(Release from) throws IOException {
         configure(from, 2);
         current.node("n1").start();
         released.node("n2").start();
@@ -182,6 +140,20 @@ class UpgradeSystemTest {
         // The released node cannot tell that the upgrade is incomplete, so the command must ask another one.
         assertThat(succeed("n2", "upgrade", "status"))
                 .contains("at feature level " + release.featureLevel(), "Node " + tooOld("n2"));
+    }
+
+    private void configure(Release from, int nodes) throws IOException {
+        release = from;
+        basePort = FreePorts.base();
+        released = new LocalCluster(nodes, dir, basePort, release.launcher(), this::settings);
+        current = new LocalCluster(nodes, dir, basePort, currentLauncher, this::settings);
+    }
+
+    private Map<String, String> settings(int node) {
+        Map<String, String> settings = new HashMap<>(udp == null ? Map.of() : udp.environment(node));
+        settings.put("NEXUS_SEGMENTS", SEGMENTS);
+        settings.put("NEXUS_COMPILER", "quick"); // No node lives long enough to gain from the C2 compiler.
+        return settings;
     }
 
     private void secureWithTheRelease() {
@@ -204,26 +176,18 @@ class UpgradeSystemTest {
         succeed("n1", "pool", "create", "a", "--cidr", "10.1.0.0/29");
         succeed("n1", "pool", "create", "b", "--cidr", "10.2.0.0/16");
         succeed("n1", "group", "create", "both", "a", "b");
-        if (release.hasSyncGateway()) {
-            startSyncingBng(oldCli);
-        }
-        if (security != null) {
-            succeed("n1", "pool", "create", "ppp", "--range", "10.3.0.10-10.3.99.9");
-            String key = createKey(oldCli, "key", "create", "radius", "--role", "bng");
-            radiusLoads.add(new RadiusLoad(
-                    "https",
-                    new HttpsRadiusTransport(
-                            current.nodes().stream()
-                                    .map(NodeProcess::httpAddress)
-                                    .toList(),
-                            "ppp",
-                            ClientSecurity.tls(security.caFile()).withApiKey(key))));
-        }
-        if (udp != null) {
-            // This pool gives a freed address to the next login, so a lost lease soon doubles an address.
-            succeed("n1", "pool", "create", "udp", "--cidr", "10.4.0.0/16", "--policy", "lowest", "--hold", "0");
-            radiusLoads.add(new RadiusLoad("udp", udp));
-        }
+        startSyncingBng(oldCli);
+        succeed("n1", "pool", "create", "ppp", "--range", "10.3.0.10-10.3.99.9");
+        String key = createKey(oldCli, "key", "create", "radius", "--role", "bng");
+        radiusLoads.add(new RadiusLoad(
+                "https",
+                new HttpsRadiusTransport(
+                        current.nodes().stream().map(NodeProcess::httpAddress).toList(),
+                        "ppp",
+                        ClientSecurity.tls(security.caFile()).withApiKey(key))));
+        // This pool gives a freed address to the next login, so a lost lease soon doubles an address.
+        succeed("n1", "pool", "create", "udp", "--cidr", "10.4.0.0/16", "--policy", "lowest", "--hold", "0");
+        radiusLoads.add(new RadiusLoad("udp", udp));
         load = new LedgerLoad(
                 current.servers(),
                 List.of("v4", "v6", "both"),
@@ -235,8 +199,8 @@ class UpgradeSystemTest {
     private void startSyncingBng(Operator oldCli) {
         String pool = SyncingBng.POOL;
         succeed("n1", "pool", "create", pool, "--cidr", "10.5.0.0/24", "--policy=lowest", "--hold=0", "--ttl=3600");
-        String key = createKey(
-                oldCli, "key", "create", "sync", "--role=bng", "--pool=" + pool, "--gateway=" + SyncingBng.ID);
+        String key =
+                createKey(oldCli, "key", "create", "sync", "--role=bng", "--pool=" + pool, "--bng=" + SyncingBng.ID);
         syncing = new SyncingBng(
                 current.servers(),
                 ClientSecurity.tls(security.caFile()).withApiKey(key),
@@ -255,9 +219,7 @@ class UpgradeSystemTest {
     }
 
     private void awaitLoad() {
-        if (syncing != null) {
-            syncing.runRound();
-        }
+        syncing.runRound();
         load.awaitSessions(SESSIONS_PER_STEP);
         radiusLoads.forEach(radius -> radius.awaitRounds(RADIUS_ROUNDS_PER_STEP));
     }
@@ -300,7 +262,7 @@ class UpgradeSystemTest {
         awaitLoad();
     }
 
-    /** Sends the command to an old node, which does not know the call or considers the cluster finalized. */
+    /** Sends the command to an old node, which considers the cluster finalized. */
     private void assertFinalizeRefused(String... oldNodes) {
         Operator.Typed result = run(oldNodes[0], "upgrade", "finalize");
 
@@ -338,9 +300,7 @@ class UpgradeSystemTest {
         try (NexusClient client = new NexusClient(
                 ClientSettings.only(List.of(node.grpcAddress()), READY).withSecurity(node.clientSecurity()))) {
             radiusLoads.forEach(radius -> radius.verifyOn(client));
-            if (syncing != null) {
-                syncing.verifyOn(client);
-            }
+            syncing.verifyOn(client);
         }
     }
 
@@ -368,9 +328,7 @@ class UpgradeSystemTest {
                 "NEXUS_HTTP_ADDR", "127.0.0.1:" + (basePort + 31),
                 "NEXUS_PEER_ADDR", "127.0.0.1:" + (basePort + 32),
                 "NEXUS_RAFT_ADDR", "127.0.0.1:" + (basePort + 33)));
-        if (security != null) {
-            environment.putAll(security.environment("n4"));
-        }
+        environment.putAll(security.environment("n4"));
 
         Operator.Typed result = new Operator(List.of(release.launcher().toString()), environment)
                 .type("join", server, "--token", token);
@@ -401,11 +359,11 @@ class UpgradeSystemTest {
     }
 
     private Operator releasedCli(String node) {
-        Map<String, String> environment = new HashMap<>();
-        environment.put("NEXUS_SERVER", current.node(node).grpcAddress());
-        if (security != null) {
-            environment.put("NEXUS_PROFILE", security.profileFile().toString());
-        }
+        Map<String, String> environment = Map.of(
+                "NEXUS_SERVER",
+                current.node(node).grpcAddress(),
+                "NEXUS_PROFILE",
+                security.profileFile().toString());
         return new Operator(List.of(release.launcher().toString()), environment);
     }
 }
