@@ -94,6 +94,10 @@ archive() {
   JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 "$1" archive
 }
 
+newest_release() {
+  awk '!/^#/ { commit = $1 } END { print commit }' .mvn/releases.txt
+}
+
 # Builds all releases, or only the given one. Usage: build_releases [NEWEST_COMMIT]
 # shellcheck disable=SC2120 # only .ci/run passes the argument
 build_releases() {
