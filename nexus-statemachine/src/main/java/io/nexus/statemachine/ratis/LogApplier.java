@@ -37,6 +37,7 @@ public final class LogApplier {
     private final Engine engine;
     private final StepListener changeSetListener;
     private volatile boolean loaded;
+    private volatile boolean hasEverLoaded;
 
     /**
      * @param genesis the stream's position before its first entry, identical on all replicas
@@ -82,11 +83,16 @@ public final class LogApplier {
         return loaded;
     }
 
+    boolean hasEverLoaded() {
+        return hasEverLoaded;
+    }
+
     /** Loads the engine once. Any thread may call this, and a second caller waits for the first. */
     synchronized void ensureLoaded() {
         if (!loaded) {
             engine.load(store, store.position());
             loaded = true;
+            hasEverLoaded = true;
         }
     }
 

@@ -126,9 +126,12 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
         }
     }
 
-    /** True until the engine is loaded, and then while it {@linkplain Engine#hasOutdatedRules has outdated rules}. Any thread. */
+    /**
+     * True until the engine's first load, and then while it {@linkplain Engine#hasOutdatedRules has outdated rules}. A pending reload
+     * does not count, because only the next entry starts it. Any thread may call this method.
+     */
     public boolean mayHaveOutdatedRules() {
-        return !applier.isLoaded() || engine().hasOutdatedRules();
+        return !applier.hasEverLoaded() || engine().hasOutdatedRules();
     }
 
     /** Marks the rows as corrupt, so that they are pulled again before the next entry is applied. Any thread. */
