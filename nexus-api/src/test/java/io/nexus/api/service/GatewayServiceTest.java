@@ -49,38 +49,6 @@ final class GatewayServiceTest {
         assertThat(cluster.router.drainSubmitted()).hasSize(POOLS).allMatch(ReleaseGateway.class::isInstance);
     }
 
-    @Test
-    void releaseOfWhatIsIdle_goesOnWhereTheLastCommandStopped() {
-        cluster.pools
-                .create(
-                        new Requests.NewPool("p", "10.0.0.0/16", 0, "", List.of(), List.of(), "", 900, Map.of()),
-                        "",
-                        Idempotency.NONE,
-                        LocalCluster.deadline())
-                .join();
-        PoolEntry pool = cluster.directory.all().get(0);
-        Attachment there = new Attachment("bng-1", "");
-        for (int i = 1; i <= 5_000; i++) {
-            Command session =
-                    new Command.Allocate(pool.instance(), Identity.of("sub-" + i), new byte[0], null, null, 900, there);
-            cluster.router
-                    .submit(pool.segment(), i, session, LocalCluster.deadlineNanos())
-                    .join();
-        }
-        cluster.passSeconds(60);
-        cluster.router.drainSubmitted();
-
-        long released = cluster.gateways
-                .releaseIdle("bng-1", cluster.clockMillis.get(), LocalCluster.deadline())
-                .join()
-                .total();
-
-        assertThat(released).isEqualTo(5_000);
-        assertThat(cluster.router.drainSubmitted())
-                .extracting(command -> ((ReleaseGateway) command).fromUnit() > 0)
-                .containsExactly(false, true);
-    }
-
     /** A relay renews all that a subscriber has under the id of one exchange. */
     @Test
     void renewalOfTwoHoldings_underOneRequestId_movesBoth() {

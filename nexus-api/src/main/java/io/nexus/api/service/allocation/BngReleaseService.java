@@ -1,6 +1,5 @@
 package io.nexus.api.service.allocation;
 
-import static io.nexus.api.common.concurrent.Futures.guarded;
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.nexus.api.common.concurrent.Futures;
@@ -112,7 +111,7 @@ public final class BngReleaseService {
             context.scope().requireGateway(bngId);
             Set<Bng> silent = silentBngs(bngId, poolId, context);
             Idempotency idempotency = Idempotency.of(requestId, retryAgeMillis);
-            Call call = new Call(bngId, silent, idempotency, 0, context);
+            Call call = new Call(bngId, silent, idempotency, context);
             long pinId = context.ids().of("pools of gateway release in " + poolId, bngId, idempotency.requestId());
             if (poolId.isEmpty()) {
                 replicas.requirePoolOrRecentCatalogue(context.directory().all());
@@ -137,20 +136,6 @@ public final class BngReleaseService {
                                     .thenCompose(call::releaseInPools)
                             : call.releaseInPool(id).thenApply(List::of))
                     .thenApply(BngReleaseService::released);
-        });
-    }
-
-    /**
-     * Releases, in all pools that this node knows, the leases that the BNG has not used since it restarted. A retry,
-     * however late, ends no lease that began after the restart, and completes a call that failed after some pools.
-     *
-     * @param restartedMillis the time of the restart by the cluster's clock; must be positive
-     */
-    public CompletableFuture<Released> releaseIdle(String bngId, long restartedMillis, CallContext context) {
-        return guarded(() -> {
-            requireBngId(bngId);
-            return new Call(bngId, Set.of(), Idempotency.NONE, restartedMillis, context)
-                    .releaseInAllPools(Long.MAX_VALUE);
         });
     }
 
@@ -229,22 +214,16 @@ public final class BngReleaseService {
         private final String bngId;
         private final Set<Bng> silent;
         private final Idempotency idempotency;
-        private final long idleSinceMillis; // 0 releases all allocations
         private final CallContext context;
 
-        Call(String bngId, Set<Bng> silent, Idempotency idempotency, long idleSinceMillis, CallContext context) {
+        Call(String bngId, Set<Bng> silent, Idempotency idempotency, CallContext context) {
             this.silent = silent;
             this.bngId = bngId;
             this.idempotency = idempotency;
-            this.idleSinceMillis = idleSinceMillis;
             this.context = context;
         }
 
         CompletableFuture<PoolRelease> releaseInPool(String poolId) {
-            if (idleSinceMillis != 0) {
-                return releaseInParts(
-                        poolId, 0, (pool, from) -> new ReleaseGateway(pool.instance(), bngId, idleSinceMillis, from));
-            }
             PoolEntry known = context.directory().byId(poolId);
             BngRow row = known == null ? null : context.directory().bngIn(known.instance(), Bng.ofApi(bngId));
             long kept = row == null ? 0 : row.onApi().kept();

@@ -10,7 +10,6 @@ import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.AllocationRow;
-import io.nexus.statemachine.rows.ExpiryGuardRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.LineKeys;
@@ -90,14 +89,6 @@ public final class PoolGroupReader {
             }
             return new StoredUnits(units, !rows.holdings(SubscriberHash.of(subscriber), keys.withSuspects(), visitor));
         });
-    }
-
-    /** Returns whether the segments of all these pools have suspended expiry by silence. */
-    public CompletableFuture<Boolean> isExpirySuspended(List<PoolEntry> pools) {
-        return read(rows -> pools.stream()
-                .map(pool -> rows.segment(pool.segment()).get(RowKeys.expiryGuard()))
-                .allMatch(guard ->
-                        guard != null && ExpiryGuardRow.decode(guard).limits().isSuspended()));
     }
 
     /** Returns the row of one unit, if it has one. */
