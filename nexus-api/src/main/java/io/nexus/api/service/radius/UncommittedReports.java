@@ -40,8 +40,8 @@ import java.util.stream.Stream;
  *   <li>a Start or Stop whose addresses lie in no pool, if its user has no lease.
  * </ul>
  *
- * <p>This is safe because leaders suspend expiry by silence while a member is down or has {@link DroppedReports}. A cluster that
- * an old release has written may lack that suspension, so no uncommitted report is acknowledged until its upgrade is finalized.
+ * <p>This is safe because leaders suspend expiry by silence while a member is down or has {@link DroppedReports}. While the
+ * cluster refuses writes because of its feature level, no lease expires at all.
  * Thread-safe, never blocks.
  */
 public final class UncommittedReports {
@@ -66,7 +66,7 @@ public final class UncommittedReports {
     /** Reads only the local replica. The future never fails: an invalid report or a failed read yields false. */
     public CompletableFuture<Boolean> mayAcknowledge(RadiusPacket packet, String space, CallContext context) {
         boolean isOfSession = packet.isInterimUpdate() || STARTS_AND_STOPS.contains(packet.text("Acct-Status-Type"));
-        return isOfSession && !leases.awaitsFinalization()
+        return isOfSession
                 ? Futures.guarded(() -> check(packet, space, context)).exceptionally(thrown -> false)
                 : CompletableFuture.completedFuture(false);
     }

@@ -56,7 +56,7 @@ final class RadiusUnfinalizedUpgradeHttpTest extends RadiusHttpTestBase {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"Start", "Interim-Update", "Stop", "Accounting-On", "Accounting-Off"})
+    @ValueSource(strings = {"Start", "Stop", "Accounting-On", "Accounting-Off"})
     void accounting_isNotAcknowledged_andEndsNoLease(String type) {
         for (RadiusLine line : running) {
             Map<String, List<String>> report = new HashMap<>(line.packet().attributes());
@@ -64,6 +64,20 @@ final class RadiusUnfinalizedUpgradeHttpTest extends RadiusHttpTestBase {
 
             assertUnavailable(line.accounting(type));
             assertDroppedByTheProxy(report);
+            assertThat(line.leased()).containsExactly(true);
+        }
+    }
+
+    /** Some BNGs end a session whose accounting stays unanswered. */
+    @Test
+    void interimUpdateOfARunningSession_isAcknowledgedAsInAnOutage() {
+        for (RadiusLine line : running) {
+            Map<String, List<String>> report = new HashMap<>(line.packet().attributes());
+            report.put("Acct-Status-Type", List.of("Interim-Update"));
+            report.put("Framed-IP-Address", List.of(line.ip()));
+
+            assertThat(sendToTheProxy(report).isDropped()).isFalse();
+            assertThat(line.accounting("Interim-Update").status()).isEqualTo(204);
             assertThat(line.leased()).containsExactly(true);
         }
     }
@@ -77,7 +91,7 @@ final class RadiusUnfinalizedUpgradeHttpTest extends RadiusHttpTestBase {
 
     @Test
     void sessions_continueAfterTheUpgradeIsFinalized() {
-        running.forEach(line -> assertUnavailable(line.accounting("Interim-Update")));
+        running.forEach(line -> line.accounting("Interim-Update"));
 
         http.cluster.router.featureLevel(FeatureLevel.HIGHEST);
 
@@ -93,11 +107,14 @@ final class RadiusUnfinalizedUpgradeHttpTest extends RadiusHttpTestBase {
     }
 
     private void assertDroppedByTheProxy(Map<String, List<String>> attributes) {
+        assertThat(sendToTheProxy(attributes))
+                .isEqualTo(new UdpCaller.Result(Map.of(), Reason.UPGRADE_NOT_FINALIZED, true));
+    }
+
+    private UdpCaller.Result sendToTheProxy(Map<String, List<String>> attributes) {
         UdpCaller proxy = new UdpCaller(new ClusterDecisions(
                 http.radius, http.cluster.accessControl(), Duration.ofSeconds(5), http.cluster.meters, "n1"));
-
-        assertThat(proxy.send(UdpCaller.client(List.of("v4"), "", "", ""), attributes, 0)
-                        .join())
-                .isEqualTo(new UdpCaller.Result(Map.of(), Reason.UPGRADE_NOT_FINALIZED, true));
+        return proxy.send(UdpCaller.client(List.of("v4"), "", "", ""), attributes, 0)
+                .join();
     }
 }
