@@ -7,6 +7,7 @@ import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Outcomes;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.model.FeatureLevel;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,12 @@ public record CatalogueCalls(CommandRouter router) {
     public Call call(
             String kind, String subject, Idempotency idempotency, CallContext context, @Nullable Object... request) {
         long commandId = context.ids().of(kind, subject, idempotency.requestId());
+        if (router.featureLevel() < FeatureLevel.LOWEST_SERVED) {
+            // The log of an old level may have no form for receipts. The router admits only changes of membership
+            // there,
+            // and those are safe to repeat.
+            return command -> router.submit(META_SEGMENT, commandId, command, context);
+        }
         return command -> router.submit(META_SEGMENT, commandId, idempotency.once(command, request), context);
     }
 
