@@ -95,7 +95,7 @@ class FullRestartUpgradeSystemTest {
         current.node("n2").start();
         current.awaitReady(TIMEOUT, text -> {});
         operator.succeed("backup", dir.resolve("backup").toString());
-        operator.succeed("remove", "--dead", "n3");
+        removeLost("n3");
 
         assertLookupsAndWritesBeforeFinalizing();
         finalizeUpgrade();
@@ -130,6 +130,7 @@ class FullRestartUpgradeSystemTest {
             shortLeases.assertRenewable(client);
         }
         assertThat(operator.succeed("upgrade", "status")).contains("at feature level " + FeatureLevel.HIGHEST);
+        removeLost("n2", "n3");
         assertWritesSucceedAndNothingIsMissing(appliedOnFirstNode);
     }
 
@@ -183,6 +184,12 @@ class FullRestartUpgradeSystemTest {
         try (NexusClient client = client(node)) {
             return client.status().join().getSegmentsList().stream()
                     .collect(Collectors.toMap(SegmentStatus::getSegment, SegmentStatus::getSeq));
+        }
+    }
+
+    private void removeLost(String... nodes) {
+        for (String node : nodes) {
+            operator.succeed("remove", "--dead", node);
         }
     }
 
