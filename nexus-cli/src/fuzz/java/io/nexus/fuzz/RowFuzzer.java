@@ -12,6 +12,7 @@ import io.nexus.statemachine.codec.PoolEntryCodec;
 import io.nexus.statemachine.codec.TokenCodec;
 import io.nexus.statemachine.compat.CommandSample;
 import io.nexus.statemachine.compat.CommandSamples;
+import io.nexus.statemachine.rows.BindingRow;
 import io.nexus.statemachine.rows.BlockRow;
 import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.BranchesRow;
@@ -23,7 +24,6 @@ import io.nexus.statemachine.rows.RecentRow;
 import io.nexus.statemachine.rows.RecoveryRow;
 import io.nexus.statemachine.rows.ReservationRow;
 import io.nexus.statemachine.rows.RestorationRow;
-import io.nexus.statemachine.rows.SeatRow;
 import io.nexus.statemachine.rows.UnitRow;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +44,7 @@ final class RowFuzzer {
             row(RecoveryRow::decode, RecoveryRow::encode),
             row(ReservationRow::decode, ReservationRow::encode),
             row(RestorationRow::decode, RestorationRow::encode),
-            row(SeatRow::decode, SeatRow::encode),
+            row(BindingRow::decode, BindingRow::encode),
             row(BlockRow::decode, BlockRow::encode),
             row(BlockSummaryRow::decode, BlockSummaryRow::encode),
             row(BranchesRow::decode, BranchesRow::encode),

@@ -11,8 +11,8 @@ import io.nexus.statemachine.codec.ChangesCodec;
 import io.nexus.statemachine.codec.PlanCodec;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
-import io.nexus.statemachine.model.NodeStanding;
 import io.nexus.statemachine.ratis.StepListener;
 import io.nexus.statemachine.storage.SegmentStore;
 import java.nio.ByteBuffer;
@@ -65,7 +65,7 @@ public final class TopologyTracker implements StepListener {
         private List<String> memberIds() {
             return plan.nodes().stream()
                     .map(NodeEntry::nodeId)
-                    .filter(nodeId -> changes.membershipState(nodeId) != NodeStanding.REMOVED)
+                    .filter(nodeId -> changes.membershipState(nodeId) != MembershipState.REMOVED)
                     .toList();
         }
     }

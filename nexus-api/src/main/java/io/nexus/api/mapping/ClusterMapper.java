@@ -10,7 +10,7 @@ import io.nexus.api.v1.RingSegment;
 import io.nexus.api.v1.SegmentStatus;
 import io.nexus.api.v1.StatusResponse;
 import io.nexus.api.v1.WarningDetail;
-import io.nexus.statemachine.model.SeatMove;
+import io.nexus.statemachine.model.ReplicaMove;
 
 /** Converts the cluster status and the hash ring to {@code nexus.v1} messages. Stateless. */
 public final class ClusterMapper {
@@ -72,7 +72,7 @@ public final class ClusterMapper {
                 .build();
     }
 
-    private static MoveStatus move(SeatMove move) {
+    private static MoveStatus move(ReplicaMove move) {
         return MoveStatus.newBuilder()
                 .setId(move.id())
                 .setSegment(move.segment())

@@ -46,12 +46,12 @@ public final class HistoryMapper {
                 .setPoolId(source.poolId())
                 .setWhy(source.explanation())
                 .setNext(source.advice());
-        Outcome.Foreseen foreseen = source.prediction();
-        if (foreseen != null) {
+        Outcome.Predicted predicted = source.prediction();
+        if (predicted != null) {
             builder.setGranted(true)
-                    .setIp(foreseen.prefix().address())
-                    .setPrefixLength(foreseen.prefix().length())
-                    .setProspect(foreseen.prospect().name());
+                    .setIp(predicted.prefix().address())
+                    .setPrefixLength(predicted.prefix().length())
+                    .setProspect(predicted.prospect().name());
         }
         Problem refusal = source.refusal();
         return refusal == null

@@ -6,7 +6,7 @@ import io.nexus.api.common.FileContent;
 import io.nexus.api.common.UnreadableFileException;
 import io.nexus.statemachine.codec.ChangesCodec;
 import io.nexus.statemachine.model.ClusterChanges;
-import io.nexus.statemachine.model.NodeStanding;
+import io.nexus.statemachine.model.MembershipState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -48,7 +48,7 @@ final class RemovalFile {
      */
     ClusterChanges newest(ClusterChanges stored, Executor disk) {
         ClusterChanges known = saved;
-        if (stored.version() > known.version() && stored.standings().containsValue(NodeStanding.REMOVED)) {
+        if (stored.version() > known.version() && stored.standings().containsValue(MembershipState.REMOVED)) {
             save(stored, disk);
         } else if (needsRetry.compareAndSet(true, false)) {
             disk.execute(() -> write(true));

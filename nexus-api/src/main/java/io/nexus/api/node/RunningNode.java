@@ -57,7 +57,7 @@ import io.nexus.api.service.read.ReadSources;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.FeatureLevel;
-import io.nexus.statemachine.model.NodeStanding;
+import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.rows.NexusIndexRule;
 import io.nexus.statemachine.storage.NodeStore;
 import java.io.IOException;
@@ -500,8 +500,8 @@ final class RunningNode implements AutoCloseable {
     }
 
     private boolean mayLead(String nodeId) {
-        NodeStanding membershipState = topology.changes().membershipState(nodeId);
-        return (membershipState == NodeStanding.ACTIVE || membershipState == NodeStanding.JOINING)
+        MembershipState membershipState = topology.changes().membershipState(nodeId);
+        return (membershipState == MembershipState.ACTIVE || membershipState == MembershipState.JOINING)
                 && !isLoading(nodeId);
     }
 

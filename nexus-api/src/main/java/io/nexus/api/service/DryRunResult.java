@@ -2,7 +2,7 @@ package io.nexus.api.service;
 
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.StatusTable;
-import io.nexus.statemachine.command.Outcome.Foreseen;
+import io.nexus.statemachine.command.Outcome.Predicted;
 import io.nexus.statemachine.model.Reason;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record DryRunResult(
         String poolId,
-        @Nullable Foreseen prediction,
+        @Nullable Predicted prediction,
         @Nullable Problem refusal) {
     /** Explains the result in one sentence. */
     public String explanation() {

@@ -135,10 +135,10 @@ public final class FoundingSimulation {
                 metaGroup.putIfAbsent(plan.clusterId(), plan);
             }
         }
-        List<Set<String>> rosters = new ArrayList<>(inForce.values());
-        for (int i = 0; i < rosters.size(); i++) {
+        List<Set<String>> memberLists = new ArrayList<>(inForce.values());
+        for (int i = 0; i < memberLists.size(); i++) {
             for (int j = 0; j < i; j++) {
-                assertThat(rosters.get(i)).doesNotContainAnyElementsOf(rosters.get(j));
+                assertThat(memberLists.get(i)).doesNotContainAnyElementsOf(memberLists.get(j));
             }
         }
     }
@@ -168,7 +168,7 @@ public final class FoundingSimulation {
                 plan.hashSeed(),
                 plan.formatVersion(),
                 plan.virtualNodes(),
-                plan.seats());
+                plan.votersBySegment());
         metaGroup.put(plan.clusterId(), next);
         return ReplaceReply.newBuilder()
                 .setAccepted(true)

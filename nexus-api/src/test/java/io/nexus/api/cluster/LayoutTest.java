@@ -31,7 +31,7 @@ final class LayoutTest {
     @BeforeEach
     void enter() {
         first = TestPlans.plan(identity.nodeId(), "n0:9002", 3);
-        second = TestPlans.next(first, first.nodes(), first.seats());
+        second = TestPlans.next(first, first.nodes(), first.votersBySegment());
         identity.joinRunningCluster(first);
         identity.markGroupsCreated();
         layout = new TopologyTracker(identity, store.segment(0), Runnable::run);
@@ -51,11 +51,11 @@ final class LayoutTest {
     void lostMemberWithin_countsOnlyDepartures() {
         List<NodeEntry> grown = new ArrayList<>(first.nodes());
         grown.add(new NodeEntry("00000000-0000-0000-0000-0000000000ff", "guest", "g:2", "g:3", "g:0", "g:1"));
-        ClusterPlan joined = TestPlans.next(first, grown, first.seats());
+        ClusterPlan joined = TestPlans.next(first, grown, first.votersBySegment());
         layout.onStep(step(0, RowKind.PLAN, joined));
         assertThat(layout.lostMemberWithin(Duration.ofHours(1))).isFalse();
 
-        layout.onStep(step(0, RowKind.PLAN, TestPlans.next(joined, first.nodes(), first.seats())));
+        layout.onStep(step(0, RowKind.PLAN, TestPlans.next(joined, first.nodes(), first.votersBySegment())));
         assertThat(layout.lostMemberWithin(Duration.ofHours(1))).isTrue();
         assertThat(layout.lostMemberWithin(Duration.ZERO)).isFalse();
     }

@@ -173,7 +173,7 @@ final class MemberNode {
         membership = null;
     }
 
-    /** Its seat in the meta group went to another node: nobody tells its member anything any more. */
+    /** Its replica in the meta group went to another node: nobody tells its member anything any more. */
     void leaveBehind() {
         leftBehind = true;
         groups.follows(0, groups.group(0).term(), null, groups.group(0).members());

@@ -163,7 +163,7 @@ final class MembershipTest {
     }
 
     @Test
-    void node_lostItsDisk_getsItsSeatsUnderANewId() throws IOException {
+    void node_lostItsDisk_getsItsReplicasUnderANewId() throws IOException {
         await("the founding on record").atMost(LONG).until(() -> meta.plan() != null);
         MemberNode victim = nodes.get(2);
         String oldId = victim.nodeId();
@@ -189,7 +189,7 @@ final class MembershipTest {
         });
         nodes.forEach(MemberNode::stop);
         nodes.forEach(MemberNode::start);
-        await("all back with the new roster")
+        await("all back with the new member list")
                 .atMost(LONG)
                 .until(() -> nodes.stream().allMatch(MemberNode::established));
         assertThat(nodes).allMatch(node -> node.view().plan().version() == 2);
@@ -218,7 +218,7 @@ final class MembershipTest {
         returned.leaveBehind();
         List<NodeEntry> grown = new ArrayList<>(meta.plan().nodes());
         grown.add(TestPlans.entry(FoundingNode.freeAddresses(1).get(0)));
-        meta.publish(TestPlans.next(meta.plan(), grown, meta.plan().seats()));
+        meta.publish(TestPlans.next(meta.plan(), grown, meta.plan().votersBySegment()));
         await("the newcomer is known")
                 .atMost(LONG)
                 .untilAsserted(() -> assertThat(returned.view().plan()).isEqualTo(meta.plan()));

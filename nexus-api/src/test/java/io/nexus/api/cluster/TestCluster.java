@@ -47,9 +47,9 @@ public final class TestCluster implements AutoCloseable {
     private volatile ClusterPlan plan;
 
     /**
-     * @param seats for each group from the meta group on, node names, preferred owner first
+     * @param replicas for each group from the meta group on, node names, preferred owner first
      */
-    public TestCluster(Path directory, RaftTuning tuning, List<String> names, List<List<String>> seats) {
+    public TestCluster(Path directory, RaftTuning tuning, List<String> names, List<List<String>> replicaSets) {
         ExitUtils.disableSystemExit();
         this.directory = directory;
         this.tuning = tuning;
@@ -62,11 +62,11 @@ public final class TestCluster implements AutoCloseable {
                 1,
                 id.toString(),
                 entries,
-                seats.size() - 1,
+                replicaSets.size() - 1,
                 7,
                 FeatureLevel.formatVersion(FeatureLevel.HIGHEST),
                 150,
-                seats);
+                replicaSets);
         entries.forEach(entry -> nodes.put(entry.nodeId(), new TestNode(this, entry)));
         RECEIVE.forEach(point -> CodeInjectionForTesting.put(point, (local, remote, args) -> {
             if (isCut(String.valueOf(local), String.valueOf(remote))) {
@@ -93,7 +93,7 @@ public final class TestCluster implements AutoCloseable {
         for (TestNode node : nodes.values()) {
             node.start();
         }
-        for (int segment = 0; segment < plan.seats().size(); segment++) {
+        for (int segment = 0; segment < plan.votersBySegment().size(); segment++) {
             foundGroup(segment);
         }
         return this;
@@ -107,7 +107,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     public List<NodeEntry> members(int segment) {
-        return plan.seats().get(segment).stream()
+        return plan.votersBySegment().get(segment).stream()
                 .map(name -> node(name).entry())
                 .toList();
     }
@@ -149,7 +149,7 @@ public final class TestCluster implements AutoCloseable {
         List<NodeEntry> entries = new ArrayList<>(plan.nodes());
         entries.add(entry);
         plan = new ClusterPlan(
-                plan.version() + 1, id.toString(), entries, plan.segmentCount(), 7, 1, 150, plan.seats());
+                plan.version() + 1, id.toString(), entries, plan.segmentCount(), 7, 1, 150, plan.votersBySegment());
         return added.start();
     }
 

@@ -31,7 +31,7 @@ public final class TestPlans {
         return TestTerms.addresses(address).entry(UUID.randomUUID().toString());
     }
 
-    public static ClusterPlan next(ClusterPlan plan, List<NodeEntry> nodes, List<List<String>> seats) {
+    public static ClusterPlan next(ClusterPlan plan, List<NodeEntry> nodes, List<List<String>> replicaSets) {
         return new ClusterPlan(
                 plan.version() + 1,
                 plan.clusterId(),
@@ -40,7 +40,7 @@ public final class TestPlans {
                 plan.hashSeed(),
                 plan.formatVersion(),
                 plan.virtualNodes(),
-                seats);
+                replicaSets);
     }
 
     /** As ReplaceNode does it. */
@@ -48,11 +48,11 @@ public final class TestPlans {
         List<NodeEntry> nodes = plan.nodes().stream()
                 .map(entry -> entry.nodeId().equals(oldId) ? node : entry)
                 .toList();
-        List<List<String>> seats = plan.seats().stream()
+        List<List<String>> replicaSets = plan.votersBySegment().stream()
                 .map(members -> members.stream()
                         .map(member -> member.equals(oldId) ? node.nodeId() : member)
                         .toList())
                 .toList();
-        return next(plan, nodes, seats);
+        return next(plan, nodes, replicaSets);
     }
 }

@@ -3,7 +3,7 @@ package io.nexus.api.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.statemachine.model.ClusterChanges;
-import io.nexus.statemachine.model.NodeStanding;
+import io.nexus.statemachine.model.MembershipState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +14,8 @@ class RemovalFileTest {
     @Test
     void failedWrite_isRepeated(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("removals");
-        ClusterChanges removed = ClusterChanges.NONE.with("6f9d8a54-0000-4000-8000-000000000001", NodeStanding.REMOVED);
+        ClusterChanges removed =
+                ClusterChanges.NONE.with("6f9d8a54-0000-4000-8000-000000000001", MembershipState.REMOVED);
         RemovalFile removals = new RemovalFile(file);
         Path obstacle = Files.createDirectories(file.resolve("obstacle"));
         removals.newest(removed, Runnable::run);
@@ -32,7 +33,7 @@ class RemovalFileTest {
     void removal_outlastsTheLossOfTheStore_untilTheStoreIsNewer(@TempDir Path directory) {
         Path file = directory.resolve("removals");
         String node = "6f9d8a54-0000-4000-8000-000000000001";
-        ClusterChanges removed = ClusterChanges.NONE.with(node, NodeStanding.REMOVED);
+        ClusterChanges removed = ClusterChanges.NONE.with(node, MembershipState.REMOVED);
         assertThat(new RemovalFile(file).newest(removed, Runnable::run)).isEqualTo(removed);
 
         RemovalFile restarted = new RemovalFile(file);

@@ -214,7 +214,7 @@ class ConsensusClusterIntegrationTest {
     @Test
     void handOver_goesToAMemberThatFollows_notToThePreferredOneThatDoesNot() throws Exception {
         try (TestCluster cluster = cluster(RaftTuning.DEFAULT, 1).found()) {
-            String preferred = cluster.plan().seats().get(0).get(0);
+            String preferred = cluster.plan().votersBySegment().get(0).get(0);
             TestNode deaf = cluster.node(preferred);
             TestNode leaving = cluster.others(deaf).get(0);
             TestNode heir = cluster.others(deaf).get(1);
@@ -247,13 +247,13 @@ class ConsensusClusterIntegrationTest {
         RaftTuning base = RaftTuning.DEFAULT;
         RaftTuning tuning = new RaftTuning(
                 base.batching(), base.forwarding(), base.routing(), base.expiry(), base.snapshots(), eager);
-        List<List<String>> seats =
+        List<List<String>> replicaSets =
                 List.of(List.of("a", "b", "c"), List.of("b", "c", "a"), List.of("c", "a", "b"), List.of("a", "c", "b"));
-        try (TestCluster cluster = new TestCluster(directory, tuning, ABC, seats).found()) {
+        try (TestCluster cluster = new TestCluster(directory, tuning, ABC, replicaSets).found()) {
             await("every segment with its preferred owner").atMost(LONG).untilAsserted(() -> {
-                for (int segment = 0; segment < seats.size(); segment++) {
+                for (int segment = 0; segment < replicaSets.size(); segment++) {
                     assertThat(cluster.owner(segment).id())
-                            .isEqualTo(seats.get(segment).get(0));
+                            .isEqualTo(replicaSets.get(segment).get(0));
                 }
             });
         }
@@ -278,9 +278,9 @@ class ConsensusClusterIntegrationTest {
     /* --------------- parts --------------- */
 
     private TestCluster cluster(RaftTuning tuning, int groups) {
-        List<List<String>> seats = new ArrayList<>();
+        List<List<String>> replicaSets = new ArrayList<>();
         for (int i = 0; i < groups; i++) {
-            seats.add(ABC);
+            replicaSets.add(ABC);
         }
         LeaderBalancer.Limits never =
                 new LeaderBalancer.Limits(Duration.ofDays(1), Duration.ofDays(1), Duration.ofDays(1), 1);
@@ -294,7 +294,7 @@ class ConsensusClusterIntegrationTest {
                         tuning.snapshots(),
                         never),
                 ABC,
-                seats);
+                replicaSets);
     }
 
     private static RaftTuning with(SegmentBatcher.Limits batching, ExpiryScheduler.Limits housekeeping) {

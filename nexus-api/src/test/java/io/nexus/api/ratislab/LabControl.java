@@ -105,7 +105,7 @@ final class LabControl {
     /**
      * Takes effect only if the members are {@code from} at that moment.
      *
-     * <p>Asked on a thread of its own, because Ratis answers on the caller's and may never do so: a leader whose own seat
+     * <p>Asked on a thread of its own, because Ratis answers on the caller's and may never do so: a leader whose own replica
      * went closes its division with the lock held that a second request, which the closing waits for, wants.
      */
     RaftClientReply compareAndSet(int group, LabNode leader, Collection<String> from, Collection<String> to)

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Five nodes, two groups of three seats, thirty random operations while clients write: seats move, leaders move, logs
+ * Five nodes, two groups of three replicas, thirty random operations while clients write: replicas move, leaders move, logs
  * are purged, nodes crash, stop and lose their links, one at a time. Whatever happens, an acknowledged command is in
  * every member with the answer that was given. Run again with {@code -Dseed=}.
  */

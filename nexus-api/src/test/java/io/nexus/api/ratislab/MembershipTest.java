@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * One seat moves by one compare-and-set: the newcomer first has an empty group without peers, then the leader swaps the
- * seats, then the old member's group is removed.
+ * One replica moves by one compare-and-set: the newcomer first has an empty group without peers, then the leader swaps the
+ * replicas, then the old member's group is removed.
  */
 @SuppressWarnings("try")
 class MembershipTest {
@@ -25,7 +25,7 @@ class MembershipTest {
 
     /** The sequence of Nexus, with the log purged, so that the newcomer needs the rows, and with writes going on. */
     @Test
-    void seat_isReplacedUnderLoad_losesNothing() throws Exception {
+    void replica_isReplacedUnderLoad_losesNothing() throws Exception {
         try (Lab lab = founded();
                 Load load = Load.start(lab, 1)) {
             load.awaitMore(60);
@@ -63,7 +63,7 @@ class MembershipTest {
         try (Lab lab = founded()) {
             lab.control().write(1, 1, 5);
             lab.control().addEmpty(1, "n4");
-            leads(lab, "n1"); // a leader that has just lost its seat must not be asked again, see LabControl
+            leads(lab, "n1"); // a leader that has just lost its replica must not be asked again, see LabControl
             swap(lab, OLD, NEW);
             assertThatThrownBy(() -> compareAndSet(lab, OLD, List.of("n1", "n3", "n4")))
                     .hasCauseInstanceOf(SetConfigurationException.class);
@@ -71,9 +71,9 @@ class MembershipTest {
         }
     }
 
-    /** Its own seat can go too: the leader closes its division and another member leads. */
+    /** Its own replica can go too: the leader closes its division and another member leads. */
     @Test
-    void seatOfTheLeader_isReplaced_anotherLeadsAndTheGroupCanBeRemoved() throws Exception {
+    void replicaOfTheLeader_isReplaced_anotherLeadsAndTheGroupCanBeRemoved() throws Exception {
         try (Lab lab = founded()) {
             lab.control().write(1, 1, 5);
             leads(lab, "n3");
@@ -115,7 +115,7 @@ class MembershipTest {
         }
     }
 
-    /** A member that was down when its seat went comes back as an orphan: it disturbs nobody until it is removed. */
+    /** A member that was down when its replica went comes back as an orphan: it disturbs nobody until it is removed. */
     @Test
     void formerMember_comesBack_disturbsNobodyAndCanBeRemoved() throws Exception {
         try (Lab lab = founded()) {
@@ -132,9 +132,9 @@ class MembershipTest {
         }
     }
 
-    /** A cluster grows by one seat at a time; two at once are refused, since the newcomers would be the majority. */
+    /** A cluster grows by one replica at a time; two at once are refused, since the newcomers would be the majority. */
     @Test
-    void group_growsFromOneSeatToThree_oneAtATime() throws Exception {
+    void group_growsFromOneReplicaToThree_oneAtATime() throws Exception {
         try (Lab lab = Lab.of(directory, 3)) {
             lab.control().found(1, List.of("n1"));
             lab.control().write(1, 1, 5);

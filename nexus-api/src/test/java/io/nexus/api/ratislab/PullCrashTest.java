@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Between the arrival of a marker and the end of the pull the node may die, lead or lose its seat. Nexus reads "marker
+ * Between the arrival of a marker and the end of the pull the node may die, lead or lose its replica. Nexus reads "marker
  * past the data" at start, opens without waiting, and pulls before the first apply.
  */
 class PullCrashTest {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A member that lost its disk has forgotten whom it voted for, and RATIS-2523 leaves it behind while its group is idle.
- * In Nexus a node without its identity file is a new node: the old seat is removed and a new one added.
+ * In Nexus a node without its identity file is a new node: the old replica is removed and a new one added.
  */
 class WipedMemberTest {
     @TempDir
@@ -30,7 +30,7 @@ class WipedMemberTest {
         }
     }
 
-    /** The way of Nexus: the seat goes to a new id, and an idle group is no obstacle. */
+    /** The way of Nexus: the replica goes to a new id, and an idle group is no obstacle. */
     @Test
     void wipedMember_newId_isBroughtBackThoughTheGroupIsIdle() throws Exception {
         try (Lab lab = Lab.of(directory, 3, 1)) {

@@ -67,7 +67,7 @@ class SegmentPullerTest {
         assertThat(second.rows()).isEqualTo(owner.rows());
     }
 
-    /** It got a seat in the new group before the feed had put its copy right. */
+    /** It got a replica in the new group before the feed had put its copy right. */
     @Test
     void memberOfANewIncarnation_saysWhatItHeldBeyondTheForkPoint_beforeItPullsTheRows() throws Exception {
         bothHave(10);

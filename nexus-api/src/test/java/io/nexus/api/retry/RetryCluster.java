@@ -41,10 +41,10 @@ import io.nexus.api.transport.grpc.RecordEndpoint;
 import io.nexus.statemachine.catalogue.CatalogueKeys;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
-import io.nexus.statemachine.model.NodeStanding;
+import io.nexus.statemachine.rows.BindingKeys;
 import io.nexus.statemachine.rows.RowKeys;
-import io.nexus.statemachine.rows.SeatKeys;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
@@ -73,7 +73,8 @@ final class RetryCluster implements AutoCloseable {
     }
 
     RetryCluster() {
-        ClusterView roster = new Roster(List.of(LocalCluster.plan().nodes().get(0), admit("n1"), admit("n2")));
+        ClusterView memberList =
+                new ThreeNodeView(List.of(LocalCluster.plan().nodes().get(0), admit("n1"), admit("n2")));
         PoolGroupReader reader = new PoolGroupReader(cluster.store, Runnable::run);
         BindableService[] services = {
             new AllocationEndpoint(cluster.allocations, cluster.lookupService),
@@ -91,18 +92,18 @@ final class RetryCluster implements AutoCloseable {
                             new CatalogueCalls(cluster.router),
                             cluster.catalogue.replicaFreshness(),
                             new ReplicationConfirmation(
-                                    new Roster(LocalCluster.plan().nodes()), cluster.store, node -> null)),
+                                    new ThreeNodeView(LocalCluster.plan().nodes()), cluster.store, node -> null)),
                     () -> Instant.ofEpochMilli(cluster.clockMillis.get())),
             new ClusterEndpoint(
                     cluster.cluster,
                     new MembershipService(
-                            roster,
+                            memberList,
                             cluster.router,
                             ReplicationFactor.fixed(3),
                             () -> Instant.ofEpochMilli(cluster.clockMillis.get()),
-                            roster.plan().nodes().get(0))),
+                            memberList.plan().nodes().get(0))),
             new RestoreEndpoint(
-                    new PoolRestorer(cluster.router, new SingleReplicaPools(roster, 3), () -> "c"),
+                    new PoolRestorer(cluster.router, new SingleReplicaPools(memberList, 3), () -> "c"),
                     new CatalogueRestorer(cluster.router, reader),
                     null,
                     AccessInterceptor::context)
@@ -129,7 +130,7 @@ final class RetryCluster implements AutoCloseable {
         for (Command command : List.of(
                 new Command.IssueToken(name, cluster.clockMillis.get() + 1_000),
                 new Command.AdmitNode(node, name),
-                new Command.MarkNode(name, null, NodeStanding.ACTIVE))) {
+                new Command.MarkNode(name, null, MembershipState.ACTIVE))) {
             cluster.router.submit(0, 0, command, LocalCluster.deadlineNanos()).join();
         }
         return node;
@@ -189,7 +190,7 @@ final class RetryCluster implements AutoCloseable {
         return kind != RowKeys.RECENT
                 && kind != RowKeys.EXPIRY_GUARD
                 && !REQUEST_ROWS.contains((int) kind)
-                && (kind != RowKeys.SEAT || SeatKeys.isSeat(key));
+                && (kind != RowKeys.GROUP_BINDING || BindingKeys.isBinding(key));
     }
 
     /** All state rows of all segments, and all records with their versions. */
@@ -221,7 +222,7 @@ final class RetryCluster implements AutoCloseable {
     }
 
     /** Three nodes, of which n2 is down and so may be removed. */
-    private record Roster(List<NodeEntry> nodes) implements ClusterView {
+    private record ThreeNodeView(List<NodeEntry> nodes) implements ClusterView {
         @Override
         public String selfId() {
             return LocalCluster.NODE;
@@ -229,7 +230,7 @@ final class RetryCluster implements AutoCloseable {
 
         @Override
         public ClusterPlan plan() {
-            return LocalCluster.plan().next(nodes, LocalCluster.plan().seats());
+            return LocalCluster.plan().next(nodes, LocalCluster.plan().votersBySegment());
         }
 
         @Override

@@ -98,7 +98,7 @@ final class RetryProperties {
 
     private static final Set<String> COMMANDS_OF_NO_CALL = Set.of(
             // Read only.
-            "Foresee",
+            "DryRun",
             "FindIsp",
             // Like OpenPool, it changes nothing once the segment has that revision.
             "OpenPoolAwaiting",
@@ -108,7 +108,7 @@ final class RetryProperties {
             "ForgetClaim",
             "ShrinkPool",
             // Ends one generation of an offer after two concurrent allocates: GroupWalkProperties.
-            "LeaveSeat",
+            "WithdrawOffer",
             // Creates an allocation only after a restore or recovery. ReclaimTest repeats it.
             "Reclaim",
             // Marks one generation of a lease, so a duplicate stores the same value.

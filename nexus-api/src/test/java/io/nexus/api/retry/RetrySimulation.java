@@ -6,13 +6,13 @@ import com.google.protobuf.Message;
 import io.nexus.api.client.call.RetryFields;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.local.LocalRouter;
+import io.nexus.statemachine.command.BindingCommand;
 import io.nexus.statemachine.command.CatalogueCommand.GiveUpRemoval;
 import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.DedupCommand.Retry;
 import io.nexus.statemachine.command.Outcome;
-import io.nexus.statemachine.command.SeatCommand;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
@@ -209,7 +209,7 @@ final class RetrySimulation implements AutoCloseable {
                 .submit(entry.segment(), entry.envelope().commandId(), retry, LocalCluster.deadlineNanos())
                 .join();
         Map<String, String> after = nexus.state();
-        hasLateClaim |= command instanceof SeatCommand.ClaimSeat && !before.equals(after);
+        hasLateClaim |= command instanceof BindingCommand.ClaimBinding && !before.equals(after);
         assertSame(before, after);
     }
 
@@ -219,7 +219,7 @@ final class RetrySimulation implements AutoCloseable {
             List.of(before, after).forEach(state -> state.keySet().removeIf(key -> key.startsWith(learning)));
         }
         if (hasLateClaim) {
-            String claims = "%02x".formatted(RowKeys.SEAT);
+            String claims = "%02x".formatted(RowKeys.GROUP_BINDING);
             List.of(before, after).forEach(state -> state.keySet().removeIf(key -> key.startsWith(claims)));
         }
         if (!before.equals(after)) {

@@ -71,7 +71,7 @@ public final class GroupFixture {
             unheard.add(step);
             hear(lag);
         });
-        List<String> seats = List.of("n");
+        List<String> replicaSets = List.of("n");
         decide(
                 0,
                 new Command.FoundCluster(new ClusterPlan(
@@ -82,7 +82,7 @@ public final class GroupFixture {
                         42,
                         1,
                         150,
-                        Collections.nCopies(SEGMENTS + 1, seats))));
+                        Collections.nCopies(SEGMENTS + 1, replicaSets))));
         CommandRouter router = around.apply(log);
         CommandIds ids = new CommandIds();
         PoolResolver poolResolver =

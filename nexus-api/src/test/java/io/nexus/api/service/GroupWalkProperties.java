@@ -80,7 +80,7 @@ final class GroupWalkProperties {
             for (int steps = random.nextInt(6); steps > 0 && !router.isIdle(); steps--) {
                 router.step();
                 nexus.look();
-                assertOneSeat(nexus.allocated());
+                assertOneBinding(nexus.allocated());
             }
             if (random.nextInt(12) == 0) {
                 nexus.clockMillis.addAndGet(random.nextInt(40_000));
@@ -97,7 +97,7 @@ final class GroupWalkProperties {
         }
         nexus.clockMillis.addAndGet(120_000);
         nexus.log.expire();
-        assertOneSeat(nexus.allocated());
+        assertOneBinding(nexus.allocated());
         assertThat(calls).allMatch(CompletableFuture::isDone);
         assertThat(nexus.wrong()).isEmpty();
         everybodyGetsHisOwnAgain(nexus, router);
@@ -132,7 +132,7 @@ final class GroupWalkProperties {
                 .build();
     }
 
-    private static void assertOneSeat(List<Allocation> allocated) {
+    private static void assertOneBinding(List<Allocation> allocated) {
         Map<String, Allocation> confirmed = new HashMap<>();
         for (Allocation allocation : allocated) {
             if (!allocation.stage().isOffer()) {
@@ -160,7 +160,7 @@ final class GroupWalkProperties {
                 assertThat(granted.view().allocation().prefix()).isEqualTo(had.prefix());
             }
         }
-        assertOneSeat(nexus.allocated());
+        assertOneBinding(nexus.allocated());
     }
 
     /** Tried again as a caller would. */

@@ -4,9 +4,9 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.crdt.Token;
+import io.nexus.statemachine.command.BindingCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
-import io.nexus.statemachine.command.SeatCommand;
 import io.nexus.statemachine.model.Reason;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,14 +40,14 @@ final class ShuffledRouter implements CommandRouter {
         this.random = random;
     }
 
-    /** A flaw: whoever claims a seat is told that it has it, and the home is not asked. */
+    /** A flaw: whoever claims a binding is told that it has it, and the home is not asked. */
     void believeClaims() {
         believesClaims = true;
     }
 
     @Override
     public CompletableFuture<CommandResult> submit(int segment, long commandId, Command command, long deadlineNanos) {
-        if (believesClaims && command instanceof SeatCommand.ClaimSeat claim && claim.next() != null) {
+        if (believesClaims && command instanceof BindingCommand.ClaimBinding claim && claim.next() != null) {
             return CompletableFuture.completedFuture(
                     new CommandResult(Outcome.Accepted.of(true, claim.next()), new Token(segment, 1, 1)));
         }

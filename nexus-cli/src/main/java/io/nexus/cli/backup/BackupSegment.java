@@ -5,6 +5,7 @@ import io.nexus.statemachine.allocator.Remains;
 import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.BindingKeys;
 import io.nexus.statemachine.rows.CountersRow;
 import io.nexus.statemachine.rows.CutoffsRow;
 import io.nexus.statemachine.rows.CutoffsRow.Cutoff;
@@ -13,7 +14,6 @@ import io.nexus.statemachine.rows.HistoryRow;
 import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.PoolRow;
 import io.nexus.statemachine.rows.RowKeys;
-import io.nexus.statemachine.rows.SeatKeys;
 import io.nexus.statemachine.rows.UnitRow;
 import java.io.IOException;
 import java.time.Instant;
@@ -141,7 +141,7 @@ final class BackupSegment {
                 summaryOf(key).addressRowCount++;
                 summaryOf(key).reserved.add(RowKeys.unit(key));
             }
-            case RowKeys.SEAT -> hasBindings = true;
+            case RowKeys.GROUP_BINDING -> hasBindings = true;
             default -> {} // Other rows belong to the source cluster's log and are not restored.
         }
     }
@@ -216,8 +216,8 @@ final class BackupSegment {
     void forEachBinding(RowConsumer consumer) throws IOException {
         if (hasBindings) {
             forEachRow((kind, key, value) -> {
-                if (kind == RowKeys.SEAT && SeatKeys.isSeat(key)) {
-                    consumer.accept(SeatKeys.group(key), new RowChange(key, value));
+                if (kind == RowKeys.GROUP_BINDING && BindingKeys.isBinding(key)) {
+                    consumer.accept(BindingKeys.group(key), new RowChange(key, value));
                 }
             });
         }

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ReleasedRowsTest {
     /** No data directory has these formats. The command logs pin them, because their digests cover every row. */
     private static final Set<String> ONLY_IN_COMMAND_LOGS =
-            Set.of("ALLOCATION 3", "CUTOFFS 1", "RECOVERY 1", "RECOVERY 2", "RESTORATION 1", "SEAT 1");
+            Set.of("ALLOCATION 3", "CUTOFFS 1", "RECOVERY 1", "RECOVERY 2", "RESTORATION 1", "GROUP_BINDING 1");
 
     /** Every release reads these formats, but even the first one wrote version 2. */
     private static final Set<String> NEVER_WRITTEN = Set.of("RESERVATION 1", "PAST_RESERVATION 1");

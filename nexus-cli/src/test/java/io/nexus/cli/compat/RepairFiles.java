@@ -5,7 +5,7 @@ import static org.junit.platform.commons.support.ReflectionSupport.invokeMethod;
 import io.nexus.api.cluster.identity.DataDirectory;
 import io.nexus.api.replication.records.RecordSalvage;
 import io.nexus.statemachine.model.ClusterChanges;
-import io.nexus.statemachine.model.NodeStanding;
+import io.nexus.statemachine.model.MembershipState;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -20,7 +20,7 @@ import java.util.concurrent.Executor;
  */
 record RepairFiles(Path directory) {
     static final ClusterChanges REMOVAL =
-            ClusterChanges.NONE.with("6f9d8a54-0000-4000-8000-000000000001", NodeStanding.REMOVED);
+            ClusterChanges.NONE.with("6f9d8a54-0000-4000-8000-000000000001", MembershipState.REMOVED);
 
     /** The constants of {@link RecordSalvage} that name its markers. */
     static final List<String> SALVAGE_STATES = List.of("PENDING", "INCOMPLETE");

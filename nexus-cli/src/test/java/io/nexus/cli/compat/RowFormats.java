@@ -3,6 +3,7 @@ package io.nexus.cli.compat;
 import io.nexus.statemachine.codec.MalformedBytes;
 import io.nexus.statemachine.codec.RestartCodec;
 import io.nexus.statemachine.rows.AwaitedTablesRow;
+import io.nexus.statemachine.rows.BindingRow;
 import io.nexus.statemachine.rows.BlockRow;
 import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.BngRow;
@@ -23,7 +24,6 @@ import io.nexus.statemachine.rows.ReservationRow;
 import io.nexus.statemachine.rows.RestorationRow;
 import io.nexus.statemachine.rows.ReuseWaitRow;
 import io.nexus.statemachine.rows.RowKeys;
-import io.nexus.statemachine.rows.SeatRow;
 import io.nexus.statemachine.rows.SyncRow;
 import io.nexus.statemachine.rows.TablePageRow;
 import io.nexus.statemachine.rows.UnitRow;
@@ -100,7 +100,7 @@ final class RowFormats {
             case "OPT_IN" -> OptInRow.decode(value).encode();
             case "REUSE_WAIT" -> ReuseWaitRow.decode(value).encode();
             case "TABLE_PAGE" -> TablePageRow.decode(value).encode();
-            case "SEAT" -> SeatRow.decode(value).encode();
+            case "GROUP_BINDING" -> BindingRow.decode(value).encode();
             default -> throw new AssertionError("RowFormats needs the codec of RowKeys." + KINDS.get(kind));
         };
     }

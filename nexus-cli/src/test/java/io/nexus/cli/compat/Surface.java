@@ -20,7 +20,7 @@ final class Surface {
 
     static Surface read(Path file) throws IOException {
         Surface surface = new Surface();
-        surface.lines.addAll(Files.readAllLines(file));
+        Files.readAllLines(file).forEach(line -> surface.add(RenamedSymbols.translate(line)));
         return surface;
     }
 

@@ -35,6 +35,7 @@ import io.nexus.statemachine.allocator.state.Rejections;
 import io.nexus.statemachine.allocator.state.RestartQueue;
 import io.nexus.statemachine.allocator.state.SegmentState;
 import io.nexus.statemachine.allocator.sync.SyncHandler;
+import io.nexus.statemachine.command.BindingCommand;
 import io.nexus.statemachine.command.BlockCommand;
 import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
@@ -51,7 +52,6 @@ import io.nexus.statemachine.command.QueuedRestart;
 import io.nexus.statemachine.command.Reclaim;
 import io.nexus.statemachine.command.ReleaseUnused;
 import io.nexus.statemachine.command.RestoreCommand;
-import io.nexus.statemachine.command.SeatCommand;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.command.ShrinkPool;
 import io.nexus.statemachine.command.StaticCommand;
@@ -184,7 +184,7 @@ final class BatchDispatcher {
             restarts.applyQueued(command);
             handOverDisputed();
         }
-        Command checked = command instanceof Command.Foresee foresee ? foresee.wish() : step;
+        Command checked = command instanceof Command.DryRun dryRun ? dryRun.allocate() : step;
         Rejected recovering = wrapper == null
                 ? recovery.rejection(checked, transaction, pools)
                 : recovery.rejectionForBng(checked, wrapper.caller().hasBngRole(), transaction, pools);
@@ -227,9 +227,9 @@ final class BatchDispatcher {
     private Outcome dispatch(long commandId, Command command) {
         if (command instanceof Command.Allocate allocate) {
             return allocateHandler.allocate(commandId, allocate, pools.get(allocate.instance()));
-        } else if (command instanceof Command.Foresee foresee) {
+        } else if (command instanceof Command.DryRun dryRun) {
             return allocateHandler.dryRun(
-                    foresee.wish(), pools.get(foresee.wish().instance()));
+                    dryRun.allocate(), pools.get(dryRun.allocate().instance()));
         } else if (command instanceof Command.Renew renew) {
             return renewHandler.renew(commandId, renew, pools.get(renew.instance()));
         } else if (command instanceof ImportAllocation imported) {
@@ -275,8 +275,8 @@ final class BatchDispatcher {
             return bngReleases.release(commandId, release, pools.get(release.instance()));
         } else if (command instanceof Command.FinishRelease finish) {
             return bngReleases.finish(finish, pools.get(finish.instance()));
-        } else if (command instanceof SeatCommand seat) {
-            return bindingHandler.apply(commandId, seat);
+        } else if (command instanceof BindingCommand binding) {
+            return bindingHandler.apply(commandId, binding);
         } else if (command instanceof SessionCommand session) {
             return dispatchSession(commandId, session);
         } else if (command instanceof DismissCollisions dismiss) {

@@ -6,6 +6,8 @@ import io.nexus.statemachine.allocator.state.CommandDeduplicator;
 import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.allocator.state.Rejections;
 import io.nexus.statemachine.allocator.state.UnitState;
+import io.nexus.statemachine.command.BindingCommand.KeepBinding;
+import io.nexus.statemachine.command.BindingCommand.TakeBinding;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.DedupCommand.Once;
@@ -15,8 +17,6 @@ import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Accepted;
 import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.command.Outcome.Replayed;
-import io.nexus.statemachine.command.SeatCommand.KeepSeat;
-import io.nexus.statemachine.command.SeatCommand.TakeSeat;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Allocation;
@@ -64,7 +64,7 @@ final class SegmentDeduplicator {
         Command inner = DedupCommand.unwrap(command);
         boolean allocates = inner instanceof Command.Allocate
                 || inner instanceof Command.Offer
-                || inner instanceof TakeSeat
+                || inner instanceof TakeBinding
                 || inner instanceof ImportAllocation;
         Outcome outcome =
                 allocates ? allocateUnlessOvertaken(commandId, command, engine) : unwrap(commandId, command, engine);
@@ -141,10 +141,10 @@ final class SegmentDeduplicator {
             return renew.attachment();
         } else if (command instanceof Command.Confirm confirm) {
             return confirm.attachment();
-        } else if (command instanceof TakeSeat take && !take.isOffer()) {
+        } else if (command instanceof TakeBinding take && !take.isOffer()) {
             return take.attachment();
         }
-        return command instanceof KeepSeat keep && !keep.isOffer() ? keep.attachment() : Attachment.NONE;
+        return command instanceof KeepBinding keep && !keep.isOffer() ? keep.attachment() : Attachment.NONE;
     }
 
     /**
@@ -185,7 +185,7 @@ final class SegmentDeduplicator {
         } else if (command instanceof Command.Offer offer) {
             return createdBy(commandId, offer.holder(), offer.instance()) != null;
         }
-        return command instanceof TakeSeat take && createdBy(commandId, take.holder()) != null;
+        return command instanceof TakeBinding take && createdBy(commandId, take.holder()) != null;
     }
 
     private Outcome once(long commandId, Once once, Function<Command, Outcome> engine) {
@@ -194,12 +194,12 @@ final class SegmentDeduplicator {
         if (recorded instanceof RecentRow.Answered answered) {
             return answered.receipt().replay(once);
         }
-        if (command instanceof TakeSeat take) {
+        if (command instanceof TakeBinding take) {
             return take(commandId, once, take, recorded, engine);
         }
         Identity renewer = renewer(command);
         if (renewer != null && recorded instanceof RecentRow.Repeated renewal) {
-            return replayRenewal(renewal, renewer, command instanceof KeepSeat);
+            return replayRenewal(renewal, renewer, command instanceof KeepBinding);
         }
         Outcome outcome = engine.apply(command);
         if (recorded == null) {
@@ -238,11 +238,11 @@ final class SegmentDeduplicator {
         } else if (command instanceof Command.Confirm confirm) {
             return confirm.holder();
         }
-        return command instanceof KeepSeat keep ? keep.holder() : null;
+        return command instanceof KeepBinding keep ? keep.holder() : null;
     }
 
     /**
-     * Returns the allocation as it is now. {@link KeepSeat} completes an allocate, which gets its address even if that
+     * Returns the allocation as it is now. {@link KeepBinding} completes an allocate, which gets its address even if that
      * has ended.
      */
     private Outcome replayRenewal(RecentRow.Repeated renewal, Identity holder, boolean isKeep) {
@@ -253,7 +253,7 @@ final class SegmentDeduplicator {
         if (allocation != null) {
             return new Replayed(Accepted.of(false, allocation));
         }
-        // NO_SUCH_ALLOCATION would make the caller of KeepSeat go on and allocate another address.
+        // NO_SUCH_ALLOCATION would make the caller of KeepBinding go on and allocate another address.
         return isKeep
                 ? endedSince()
                 : Rejected.because(Reason.NO_SUCH_ALLOCATION, "The allocation that this request renewed has ended.");
@@ -266,7 +266,7 @@ final class SegmentDeduplicator {
     private Outcome take(
             long commandId,
             Once once,
-            TakeSeat take,
+            TakeBinding take,
             RecentRow.@Nullable Entry recorded,
             Function<Command, Outcome> engine) {
         Allocation first = firstAllocation(commandId, recorded, take.holder());

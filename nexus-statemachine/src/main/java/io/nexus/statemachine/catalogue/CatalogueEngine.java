@@ -10,10 +10,10 @@ import io.nexus.statemachine.command.Command.BeginIncarnation;
 import io.nexus.statemachine.command.Command.CreatePool;
 import io.nexus.statemachine.command.Command.FindPool;
 import io.nexus.statemachine.command.Command.FoundCluster;
+import io.nexus.statemachine.command.Command.MembershipCommand;
 import io.nexus.statemachine.command.Command.RecoverSegment;
 import io.nexus.statemachine.command.Command.RemovePool;
 import io.nexus.statemachine.command.Command.ReplaceNode;
-import io.nexus.statemachine.command.Command.RosterCommand;
 import io.nexus.statemachine.command.Command.Tick;
 import io.nexus.statemachine.command.Command.UpdatePool;
 import io.nexus.statemachine.command.CredentialCommand;
@@ -36,7 +36,7 @@ import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Reason;
-import io.nexus.statemachine.model.SeatMove;
+import io.nexus.statemachine.model.ReplicaMove;
 import io.nexus.statemachine.storage.Rows;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -167,7 +167,7 @@ public final class CatalogueEngine implements Engine {
         if (command instanceof ReplaceNode replace) {
             return replace(replace, current, pending);
         }
-        if (command instanceof RosterCommand change) {
+        if (command instanceof MembershipCommand change) {
             MembershipDecision decision = new MembershipPolicy(clusterState, current, clockMillis).decide(change);
             store(decision.state(), pending);
             return decision.outcome();
@@ -239,7 +239,7 @@ public final class CatalogueEngine implements Engine {
 
     /** Stores the topology after a Raft group was rebuilt, and cancels that group's replica move. */
     private void storeRebuilt(int segment, ClusterPlan next, PendingRows pending) {
-        SeatMove move = clusterState.changes().moveOf(segment);
+        ReplicaMove move = clusterState.changes().moveOf(segment);
         ClusterChanges changes =
                 move == null ? clusterState.changes() : clusterState.changes().ended(move.id());
         store(clusterState.with(next).with(segment == 0 ? changes.liftedTo(next.version()) : changes), pending);

@@ -10,15 +10,15 @@ import io.nexus.statemachine.command.Command.BeginMove;
 import io.nexus.statemachine.command.Command.ChangeNodeAddresses;
 import io.nexus.statemachine.command.Command.IssueToken;
 import io.nexus.statemachine.command.Command.MarkNode;
+import io.nexus.statemachine.command.Command.MembershipCommand;
 import io.nexus.statemachine.command.Command.PreferOwner;
 import io.nexus.statemachine.command.Command.RaiseFeatureLevel;
-import io.nexus.statemachine.command.Command.RosterCommand;
 import io.nexus.statemachine.model.AddressChangeValidator;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.JoinToken;
+import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
-import io.nexus.statemachine.model.NodeStanding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +32,7 @@ import java.util.Optional;
  */
 record MembershipPolicy(ClusterState state, ClusterPlan plan, long clockMillis) {
 
-    MembershipDecision decide(RosterCommand command) {
+    MembershipDecision decide(MembershipCommand command) {
         if (command instanceof IssueToken issue) {
             return issueToken(issue);
         }
@@ -64,7 +64,7 @@ record MembershipPolicy(ClusterState state, ClusterPlan plan, long clockMillis) 
             return unchanged(state);
         }
         for (NodeEntry node : plan.nodes()) {
-            boolean removed = changes().membershipState(node.nodeId()) == NodeStanding.REMOVED;
+            boolean removed = changes().membershipState(node.nodeId()) == MembershipState.REMOVED;
             if (!removed && !command.confirmedNodeIds().contains(node.nodeId())) {
                 return refused(
                         state,
@@ -156,7 +156,7 @@ record MembershipPolicy(ClusterState state, ClusterPlan plan, long clockMillis) 
                 each -> each.equals(token) ? new JoinToken(token.hash(), token.expiresMillis(), node.nodeId()) : each);
         return changed(new ClusterState(
                 plan.next(nodes, plan.votersBySegment()),
-                state.changes().with(node.nodeId(), NodeStanding.JOINING),
+                state.changes().with(node.nodeId(), MembershipState.JOINING),
                 tokens));
     }
 
@@ -191,13 +191,13 @@ record MembershipPolicy(ClusterState state, ClusterPlan plan, long clockMillis) 
 
     private MembershipDecision changeState(MarkNode command) {
         String nodeId = command.nodeId();
-        NodeStanding targetState = command.wanted();
+        MembershipState targetState = command.wanted();
         if (!plan.names(nodeId)) {
             return targetState == null
                     ? unchanged(state)
                     : refused(state, "node", "Node %s is not in the cluster.", nodeId);
         }
-        NodeStanding currentState = changes().membershipState(nodeId);
+        MembershipState currentState = changes().membershipState(nodeId);
         if (currentState == targetState) {
             return unchanged(state);
         }
@@ -207,11 +207,11 @@ record MembershipPolicy(ClusterState state, ClusterPlan plan, long clockMillis) 
         if (targetState == null) {
             return drop(nodeId, currentState);
         }
-        if (currentState == NodeStanding.REMOVED || targetState == NodeStanding.JOINING) {
+        if (currentState == MembershipState.REMOVED || targetState == MembershipState.JOINING) {
             return refused(
                     state, "node", "Node %s is %s and cannot become %s.", name(nodeId), currentState, targetState);
         }
-        if (currentState == NodeStanding.JOINING && targetState == NodeStanding.DRAINING) {
+        if (currentState == MembershipState.JOINING && targetState == MembershipState.DRAINING) {
             return refused(state, "node", "Node %s is still joining and has nothing to drain.", name(nodeId));
         }
         if (targetState.departs() && !hasOtherRemainingNode(nodeId)) {
@@ -228,10 +228,10 @@ record MembershipPolicy(ClusterState state, ClusterPlan plan, long clockMillis) 
         return plan.nodes().stream()
                 .map(NodeEntry::nodeId)
                 .anyMatch(other -> !other.equals(nodeId)
-                        && changes().membershipState(other).keepsSeats());
+                        && changes().membershipState(other).keepsReplicas());
     }
 
-    private MembershipDecision drop(String nodeId, NodeStanding currentState) {
+    private MembershipDecision drop(String nodeId, MembershipState currentState) {
         boolean hasReplica = plan.votersBySegment().stream().anyMatch(members -> members.contains(nodeId));
         boolean hasMove = changes().moves().stream().anyMatch(move -> move.concerns(nodeId));
         if (!currentState.departs() || hasReplica || hasMove) {

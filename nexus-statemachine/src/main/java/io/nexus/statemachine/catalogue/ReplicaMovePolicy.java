@@ -9,9 +9,9 @@ import io.nexus.statemachine.command.Command.BeginMove;
 import io.nexus.statemachine.command.Command.PreferOwner;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ClusterPlan;
-import io.nexus.statemachine.model.NodeStanding;
-import io.nexus.statemachine.model.SeatMove;
-import io.nexus.statemachine.model.SeatMove.Phase;
+import io.nexus.statemachine.model.MembershipState;
+import io.nexus.statemachine.model.ReplicaMove;
+import io.nexus.statemachine.model.ReplicaMove.Phase;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 record ReplicaMovePolicy(ClusterState state, ClusterPlan plan, long clockMillis) {
 
     MembershipDecision begin(BeginMove command) {
-        SeatMove existing = changes().moveOf(command.segment());
+        ReplicaMove existing = changes().moveOf(command.segment());
         if (existing != null
                 && existing.from().equals(command.from())
                 && existing.to().equals(command.to())) {
@@ -41,7 +41,7 @@ record ReplicaMovePolicy(ClusterState state, ClusterPlan plan, long clockMillis)
         return changed(shrinks ? reassign(next, command.segment(), command.from(), "") : next);
     }
 
-    private String problem(BeginMove command, @Nullable SeatMove existing) {
+    private String problem(BeginMove command, @Nullable ReplicaMove existing) {
         int segment = command.segment();
         if (command.planVersion() != plan.version()) {
             return "The topology has changed since the move was proposed.";
@@ -65,7 +65,7 @@ record ReplicaMovePolicy(ClusterState state, ClusterPlan plan, long clockMillis)
                     : "Segment " + segment + " must keep its last voting replica.";
         }
         boolean isEligible = plan.names(command.to())
-                && changes().membershipState(command.to()) == NodeStanding.ACTIVE
+                && changes().membershipState(command.to()) == MembershipState.ACTIVE
                 && !replicas.contains(command.to());
         return isEligible
                 ? ""
@@ -74,7 +74,7 @@ record ReplicaMovePolicy(ClusterState state, ClusterPlan plan, long clockMillis)
     }
 
     MembershipDecision advance(AdvanceMove command) {
-        SeatMove move = changes().move(command.moveId());
+        ReplicaMove move = changes().move(command.moveId());
         if (move == null || move.phase() != command.done()) {
             return unchanged(state);
         }
@@ -112,7 +112,7 @@ record ReplicaMovePolicy(ClusterState state, ClusterPlan plan, long clockMillis)
         if (plan.voters(command.segment()).get(0).equals(command.nodeId())) {
             return unchanged(state);
         }
-        return changed(state.with(plan.reseated(command.segment(), replicas -> {
+        return changed(state.with(plan.withVoters(command.segment(), replicas -> {
             List<String> next = new ArrayList<>(replicas);
             next.remove(command.nodeId());
             next.add(0, command.nodeId());
@@ -122,7 +122,7 @@ record ReplicaMovePolicy(ClusterState state, ClusterPlan plan, long clockMillis)
 
     /** Updates the segment's replica assignments. The target takes the source's position in the leader preference. */
     private ClusterState reassign(ClusterState before, int segment, String from, String to) {
-        return before.with(plan.reseated(segment, replicas -> {
+        return before.with(plan.withVoters(segment, replicas -> {
             List<String> next = new ArrayList<>(replicas);
             if (from.isEmpty()) {
                 next.add(to);

@@ -4,8 +4,8 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
-import io.nexus.statemachine.model.NodeStanding;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ record SingleReplicaPlacement(
             List<String> candidates, ClusterState state, ClusterPlan plan, PoolIndex pools) {
         List<String> eligible = plan.nodes().stream()
                 .map(NodeEntry::nodeId)
-                .filter(node -> state.changes().membershipState(node) == NodeStanding.ACTIVE)
+                .filter(node -> state.changes().membershipState(node) == MembershipState.ACTIVE)
                 .filter(node -> candidates.isEmpty() || candidates.contains(node))
                 .toList();
         if (eligible.isEmpty()) {

@@ -1,8 +1,8 @@
 package io.nexus.statemachine.codec;
 
 import io.nexus.statemachine.model.ClusterChanges;
-import io.nexus.statemachine.model.NodeStanding;
-import io.nexus.statemachine.model.SeatMove;
+import io.nexus.statemachine.model.MembershipState;
+import io.nexus.statemachine.model.ReplicaMove;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -38,26 +38,26 @@ public final class ChangesCodec {
     private static ClusterChanges read(ByteReader reader) {
         long version = reader.vint();
         long nextMove = reader.vint();
-        SortedMap<String, NodeStanding> nodeStates = new TreeMap<>();
-        ListCodec.read(reader, NODE_STATE_BYTES_MIN, in -> Map.entry(in.string(), NodeStanding.ofCode(in.u8())))
+        SortedMap<String, MembershipState> nodeStates = new TreeMap<>();
+        ListCodec.read(reader, NODE_STATE_BYTES_MIN, in -> Map.entry(in.string(), MembershipState.ofCode(in.u8())))
                 .forEach(each -> nodeStates.put(each.getKey(), each.getValue()));
         return new ClusterChanges(
                 version, nodeStates, ListCodec.read(reader, MOVE_BYTES_MIN, ChangesCodec::readMove), nextMove);
     }
 
-    private static void writeMove(ByteWriter writer, SeatMove move) {
+    private static void writeMove(ByteWriter writer, ReplicaMove move) {
         writer.vint(move.id()).vint31(move.segment());
         writer.string(move.from()).string(move.to());
         writer.u8(move.phase().code()).vint(move.beganMillis());
     }
 
-    private static SeatMove readMove(ByteReader reader) {
-        return new SeatMove(
+    private static ReplicaMove readMove(ByteReader reader) {
+        return new ReplicaMove(
                 reader.vint(),
                 reader.vint31(),
                 reader.string(),
                 reader.string(),
-                SeatMove.Phase.ofCode(reader.u8()),
+                ReplicaMove.Phase.ofCode(reader.u8()),
                 reader.vint());
     }
 }

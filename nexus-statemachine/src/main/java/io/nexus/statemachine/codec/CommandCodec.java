@@ -7,10 +7,10 @@ import io.nexus.statemachine.command.Command.Allocate;
 import io.nexus.statemachine.command.Command.Confirm;
 import io.nexus.statemachine.command.Command.CreatePool;
 import io.nexus.statemachine.command.Command.Decline;
+import io.nexus.statemachine.command.Command.DryRun;
 import io.nexus.statemachine.command.Command.Expire;
 import io.nexus.statemachine.command.Command.FindPool;
 import io.nexus.statemachine.command.Command.FinishRelease;
-import io.nexus.statemachine.command.Command.Foresee;
 import io.nexus.statemachine.command.Command.ForgetHistory;
 import io.nexus.statemachine.command.Command.FoundCluster;
 import io.nexus.statemachine.command.Command.Offer;
@@ -66,7 +66,7 @@ public final class CommandCodec {
     private static final int RESERVE = 12;
     private static final int UNRESERVE = 13;
     private static final int FINISH_RELEASE = 18;
-    private static final int FORESEE = 19;
+    private static final int DRY_RUN = 19;
     private static final int FOUND_CLUSTER = 33;
     private static final int CREATE_POOL = 34;
     private static final int FIND_POOL = 35;
@@ -137,8 +137,8 @@ public final class CommandCodec {
             BngReleaseCodec.write(writer, release);
         } else if (command instanceof FinishRelease finish) {
             writer.u8(FINISH_RELEASE).vint31(finish.instance());
-        } else if (command instanceof Foresee foresee) {
-            writeAllocate(writer.u8(FORESEE), foresee.wish());
+        } else if (command instanceof DryRun dryRun) {
+            writeAllocate(writer.u8(DRY_RUN), dryRun.allocate());
         } else if (command instanceof Tick) {
             writer.u8(TICK);
         } else if (command instanceof OpenPool open) {
@@ -208,7 +208,7 @@ public final class CommandCodec {
             PlanCodec.writeNode(writer.u8(REPLACE_NODE).string(replace.oldNodeId()), replace.node());
         } else if (command instanceof CredentialCommand credential) {
             CredentialCodec.writeCommand(writer, credential);
-        } else if (command instanceof Command.RosterCommand membership) {
+        } else if (command instanceof Command.MembershipCommand membership) {
             MembershipCommandCodec.write(writer, membership);
         } else {
             GroupCommandCodec.write(writer, command);
@@ -268,7 +268,7 @@ public final class CommandCodec {
             case ListingCodec.TYPE, ListingCodec.STEP_5 -> ListingCodec.read(type, reader);
             case SyncCodec.CALL, SyncCodec.CALL_5, SyncCodec.OPEN_POOL, SyncCodec.REQUEST_TABLE, SyncCodec.WAIVE ->
                 SyncCodec.read(type, reader);
-            case FORESEE -> new Foresee(readAllocate(reader));
+            case DRY_RUN -> new DryRun(readAllocate(reader));
             case ReleaseCodec.RELEASE,
                     ReleaseCodec.RELEASE_UNUSED,
                     ReleaseCodec.RELEASE_GENERATION,

@@ -1,5 +1,13 @@
 package io.nexus.statemachine.codec;
 
+import io.nexus.statemachine.command.BindingCommand;
+import io.nexus.statemachine.command.BindingCommand.ClaimBinding;
+import io.nexus.statemachine.command.BindingCommand.ForgetClaim;
+import io.nexus.statemachine.command.BindingCommand.GroupView;
+import io.nexus.statemachine.command.BindingCommand.Holding;
+import io.nexus.statemachine.command.BindingCommand.KeepBinding;
+import io.nexus.statemachine.command.BindingCommand.TakeBinding;
+import io.nexus.statemachine.command.BindingCommand.WithdrawOffer;
 import io.nexus.statemachine.command.CatalogueCommand.BeginRemoval;
 import io.nexus.statemachine.command.CatalogueCommand.CreateGroup;
 import io.nexus.statemachine.command.CatalogueCommand.FindGroup;
@@ -12,14 +20,6 @@ import io.nexus.statemachine.command.CatalogueCommand.RemoveIsp;
 import io.nexus.statemachine.command.CatalogueCommand.UpdateGroup;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.RestoreCommand;
-import io.nexus.statemachine.command.SeatCommand;
-import io.nexus.statemachine.command.SeatCommand.ClaimSeat;
-import io.nexus.statemachine.command.SeatCommand.ForgetClaim;
-import io.nexus.statemachine.command.SeatCommand.GroupView;
-import io.nexus.statemachine.command.SeatCommand.Holding;
-import io.nexus.statemachine.command.SeatCommand.KeepSeat;
-import io.nexus.statemachine.command.SeatCommand.LeaveSeat;
-import io.nexus.statemachine.command.SeatCommand.TakeSeat;
 import io.nexus.statemachine.command.ShrinkPool;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * {@link CommandCodec}. Restore commands are passed on to {@link RestoreCodec}.
  */
 final class GroupCommandCodec {
-    /** The type of all pool group binding commands ({@link SeatCommand}). A second byte holds the subtype. */
+    /** The type of all pool group binding commands ({@link BindingCommand}). A second byte holds the subtype. */
     private static final int BINDING = 17;
 
     private static final int CREATE_GROUP = 46;
@@ -85,7 +85,7 @@ final class GroupCommandCodec {
                     .vint31(giveUp.instance())
                     .u64(giveUp.request())
                     .bool(giveUp.isAlive());
-        } else if (command instanceof SeatCommand binding) {
+        } else if (command instanceof BindingCommand binding) {
             writeBindingCommand(writer.u8(BINDING), binding);
         } else if (command instanceof RestoreCommand restore) {
             RestoreCodec.write(writer.u8(RestoreCodec.TYPE), restore);
@@ -129,14 +129,14 @@ final class GroupCommandCodec {
 
     /* Pool group bindings */
 
-    private static void writeBindingCommand(ByteWriter writer, SeatCommand command) {
-        if (command instanceof TakeSeat take) {
+    private static void writeBindingCommand(ByteWriter writer, BindingCommand command) {
+        if (command instanceof TakeBinding take) {
             writeGroup(writer.u8(TAKE), take.group());
             writer.vint31(take.target());
             writeRequest(writer, take.isOffer(), take.holder(), take.mac(), take.type(), take.ttlSeconds());
             CommandCodec.writeOptional(writer, take.requested());
             AllocationCodec.writeAttachment(writer, take.attachment());
-        } else if (command instanceof ClaimSeat claim) {
+        } else if (command instanceof ClaimBinding claim) {
             writeGroup(writer.u8(CLAIM), claim.group());
             IdentityCodec.write(writer, claim.holder());
             writeHolding(writer, claim.expected());
@@ -144,7 +144,7 @@ final class GroupCommandCodec {
             if (claim.next() != null) {
                 AllocationCodec.write(writer, claim.next());
             }
-        } else if (command instanceof KeepSeat keep) {
+        } else if (command instanceof KeepBinding keep) {
             writer.u8(KEEP)
                     .vint31(keep.instance())
                     .vint31(keep.generation())
@@ -152,9 +152,9 @@ final class GroupCommandCodec {
                     .u64(keep.returnId());
             writeRequest(writer, keep.isOffer(), keep.holder(), keep.mac(), keep.type(), keep.ttlSeconds());
             AllocationCodec.writeAttachment(writer, keep.attachment());
-        } else if (command instanceof LeaveSeat leave) {
-            IdentityCodec.write(writer.u8(LEAVE).vint31(leave.instance()), leave.holder());
-            writer.vint31(leave.generation());
+        } else if (command instanceof WithdrawOffer withdrawal) {
+            IdentityCodec.write(writer.u8(LEAVE).vint31(withdrawal.instance()), withdrawal.holder());
+            writer.vint31(withdrawal.generation());
         } else if (command instanceof ForgetClaim forget) {
             IdentityCodec.write(writer.u8(FORGET).vint31(forget.group()), forget.holder());
             writeHolding(writer, forget.expected());
@@ -170,7 +170,7 @@ final class GroupCommandCodec {
                 AllocationRequest request = readRequest(reader);
                 Prefix requested = CommandCodec.readOptional(reader);
                 Attachment attachment = AllocationCodec.readAttachment(reader);
-                yield new TakeSeat(
+                yield new TakeBinding(
                         group,
                         target,
                         request.isOffer,
@@ -189,7 +189,7 @@ final class GroupCommandCodec {
                 long returnId = reader.u64();
                 AllocationRequest request = readRequest(reader);
                 Attachment attachment = AllocationCodec.readAttachment(reader);
-                yield new KeepSeat(
+                yield new KeepBinding(
                         instance,
                         generation,
                         mayReturn,
@@ -201,7 +201,7 @@ final class GroupCommandCodec {
                         request.ttlSeconds,
                         attachment);
             }
-            case LEAVE -> new LeaveSeat(reader.vint31(), IdentityCodec.read(reader), reader.vint31());
+            case LEAVE -> new WithdrawOffer(reader.vint31(), IdentityCodec.read(reader), reader.vint31());
             case FORGET -> {
                 int group = reader.vint31();
                 Identity holder = IdentityCodec.read(reader);
@@ -215,11 +215,12 @@ final class GroupCommandCodec {
         };
     }
 
-    private static ClaimSeat readClaim(GroupView group, ByteReader reader) {
+    private static ClaimBinding readClaim(GroupView group, ByteReader reader) {
         Identity holder = IdentityCodec.read(reader);
         Holding expected = readHolding(reader);
         boolean remembers = reader.bool();
-        return new ClaimSeat(group, holder, expected, reader.bool() ? AllocationCodec.read(reader) : null, remembers);
+        return new ClaimBinding(
+                group, holder, expected, reader.bool() ? AllocationCodec.read(reader) : null, remembers);
     }
 
     private static void writeGroup(ByteWriter writer, GroupView group) {

@@ -7,11 +7,11 @@ import io.nexus.statemachine.command.Command.BeginMove;
 import io.nexus.statemachine.command.Command.ChangeNodeAddresses;
 import io.nexus.statemachine.command.Command.IssueToken;
 import io.nexus.statemachine.command.Command.MarkNode;
+import io.nexus.statemachine.command.Command.MembershipCommand;
 import io.nexus.statemachine.command.Command.PreferOwner;
 import io.nexus.statemachine.command.Command.RaiseFeatureLevel;
-import io.nexus.statemachine.command.Command.RosterCommand;
-import io.nexus.statemachine.model.NodeStanding;
-import io.nexus.statemachine.model.SeatMove;
+import io.nexus.statemachine.model.MembershipState;
+import io.nexus.statemachine.model.ReplicaMove;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes the commands for membership, replica moves and the feature level, for {@link CommandCodec}. */
@@ -27,7 +27,7 @@ final class MembershipCommandCodec {
 
     private MembershipCommandCodec() {}
 
-    static void write(ByteWriter writer, RosterCommand command) {
+    static void write(ByteWriter writer, MembershipCommand command) {
         if (command instanceof IssueToken issue) {
             writer.u8(ISSUE_TOKEN).string(issue.hash()).vint(issue.expiresMillis());
         } else if (command instanceof AdmitNode admit) {
@@ -59,7 +59,7 @@ final class MembershipCommandCodec {
             case ADMIT_NODE -> new AdmitNode(PlanCodec.readNode(reader), reader.string());
             case MARK_NODE -> new MarkNode(reader.string(), stateOf(reader.u8()), stateOf(reader.u8()));
             case BEGIN_MOVE -> new BeginMove(reader.vint(), reader.vint31(), reader.string(), reader.string());
-            case ADVANCE_MOVE -> new AdvanceMove(reader.vint(), SeatMove.Phase.ofCode(reader.u8()), reader.bool());
+            case ADVANCE_MOVE -> new AdvanceMove(reader.vint(), ReplicaMove.Phase.ofCode(reader.u8()), reader.bool());
             case PREFER_LEADER -> new PreferOwner(reader.vint(), reader.vint31(), reader.string());
             case CHANGE_NODE_ADDRESSES -> new ChangeNodeAddresses(reader.vint(), PlanCodec.readNode(reader));
             case RAISE_FEATURE_LEVEL ->
@@ -68,11 +68,11 @@ final class MembershipCommandCodec {
         };
     }
 
-    private static int code(@Nullable NodeStanding state) {
+    private static int code(@Nullable MembershipState state) {
         return state == null ? 0 : state.code();
     }
 
-    private static @Nullable NodeStanding stateOf(int code) {
-        return code == 0 ? null : NodeStanding.ofCode(code);
+    private static @Nullable MembershipState stateOf(int code) {
+        return code == 0 ? null : MembershipState.ofCode(code);
     }
 }

@@ -24,7 +24,7 @@ public final class OutcomeCodec {
     private static final int GROUP_ACCEPTED = 17;
     private static final int ISP_ACCEPTED = 18;
     private static final int RESTORED = 30;
-    private static final int FORESEEN = 31;
+    private static final int PREDICTED = 31;
     private static final int RELEASED_PART = 32;
     private static final int REPLAYED = 70;
     private static final int PINNED = 72;
@@ -55,8 +55,8 @@ public final class OutcomeCodec {
             IspEntryCodec.write(writer.u8(ISP_ACCEPTED).bool(accepted.changed()), accepted.isp());
         } else if (outcome instanceof Outcome.CredentialAccepted accepted) {
             CredentialCodec.write(writer.u8(CREDENTIAL_ACCEPTED).bool(accepted.changed()), accepted.credential());
-        } else if (outcome instanceof Outcome.Foreseen foreseen) {
-            PrefixCodec.write(writer.u8(FORESEEN).u8(foreseen.prospect().ordinal()), foreseen.prefix());
+        } else if (outcome instanceof Outcome.Predicted predicted) {
+            PrefixCodec.write(writer.u8(PREDICTED).u8(predicted.prospect().ordinal()), predicted.prefix());
         } else if (outcome instanceof Outcome.ReleasedPart part) {
             writer.u8(RELEASED_PART).vint(part.count()).vint(part.nextUnit());
         } else if (outcome instanceof Outcome.Replayed replayed) {
@@ -99,7 +99,7 @@ public final class OutcomeCodec {
             case ISP_ACCEPTED -> new Outcome.IspAccepted(reader.bool(), IspEntryCodec.read(reader));
             case CREDENTIAL_ACCEPTED -> new Outcome.CredentialAccepted(reader.bool(), CredentialCodec.read(reader));
             case RESTORED -> RestoreCodec.readOutcome(reader);
-            case FORESEEN -> new Outcome.Foreseen(readProspect(reader), PrefixCodec.read(reader));
+            case PREDICTED -> new Outcome.Predicted(readProspect(reader), PrefixCodec.read(reader));
             case RELEASED_PART -> new Outcome.ReleasedPart(reader.vint(), reader.vint());
             default -> throw reader.malformed("Unknown outcome type " + type);
         };

@@ -5,7 +5,7 @@ import io.nexus.statemachine.model.Prefix;
 import org.jspecify.annotations.Nullable;
 
 /** An operator's commands for the {@linkplain io.nexus.statemachine.model.BlockLayout blocks} of a pool. None changes a lease. */
-public sealed interface BlockCommand extends Command.Further {
+public sealed interface BlockCommand extends Command.Extension {
     int instance();
 
     @Override

@@ -8,7 +8,7 @@ import java.util.List;
  * Meta group commands for pool groups, ISP configurations and the start of a pool's deletion. A group in these names is
  * a pool group.
  */
-public sealed interface CatalogueCommand extends Command.Further {
+public sealed interface CatalogueCommand extends Command.Extension {
     /**
      * Marks a pool as being deleted before its segment seals it, so that nothing can refer to the pool from now on. The
      * command is rejected while something refers to the pool. It is also accepted if the pool is already deleted or the

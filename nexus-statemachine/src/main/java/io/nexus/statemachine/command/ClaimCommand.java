@@ -6,7 +6,7 @@ import io.nexus.statemachine.model.Identity;
 import org.jspecify.annotations.Nullable;
 
 /** Commands for BNGs on the API, whose use of an address a {@link io.nexus.statemachine.model.Claim} records. */
-public sealed interface ClaimCommand extends Command.Further {
+public sealed interface ClaimCommand extends Command.Extension {
     @Override
     default int requiredFeatureLevel() {
         return FeatureLevel.LEVEL_4;
@@ -39,8 +39,8 @@ public sealed interface ClaimCommand extends Command.Further {
                     || step instanceof Command.Decline
                     || step instanceof Command.ReleaseGateway
                     || step instanceof Reclaim
-                    || step instanceof SeatCommand.TakeSeat
-                    || step instanceof SeatCommand.KeepSeat)) {
+                    || step instanceof BindingCommand.TakeBinding
+                    || step instanceof BindingCommand.KeepBinding)) {
                 throw new IllegalArgumentException(
                         "Call cannot wrap " + step.getClass().getSimpleName());
             }

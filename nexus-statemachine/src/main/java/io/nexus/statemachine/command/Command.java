@@ -7,13 +7,13 @@ import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Incarnation;
+import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
-import io.nexus.statemachine.model.NodeStanding;
 import io.nexus.statemachine.model.Orphan;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
-import io.nexus.statemachine.model.SeatMove;
+import io.nexus.statemachine.model.ReplicaMove;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -94,11 +94,11 @@ public sealed interface Command {
     }
 
     /**
-     * A dry run of an allocation. It changes nothing and returns {@link Outcome.Foreseen} or the rejection.
+     * A dry run of an allocation. It changes nothing and returns {@link Outcome.Predicted} or the rejection.
      *
-     * @param wish the command to evaluate
+     * @param allocate the command to evaluate
      */
-    record Foresee(Allocate wish) implements Command {}
+    record DryRun(Allocate allocate) implements Command {}
 
     /**
      * Offers an address, as in DHCP. The offer expires unless it is confirmed. If the subscriber already has an
@@ -391,25 +391,25 @@ public sealed interface Command {
 
     /* --------------- meta group: membership and replica moves --------------- */
 
-    /** Commands that change the cluster's membership (the roster), its replica assignments or its feature level. */
-    sealed interface RosterCommand extends Command {}
+    /** Commands that change the cluster's membership, its replica assignments or its feature level. */
+    sealed interface MembershipCommand extends Command {}
 
     /** Registers a join token, which admits one node. A duplicate with an equal hash is accepted. */
-    record IssueToken(String hash, long expiresMillis) implements RosterCommand {}
+    record IssueToken(String hash, long expiresMillis) implements MembershipCommand {}
 
     /** Adds a node to the membership and consumes its join token. A duplicate for the same node is accepted. */
-    record AdmitNode(NodeEntry node, String tokenHash) implements RosterCommand {}
+    record AdmitNode(NodeEntry node, String tokenHash) implements MembershipCommand {}
 
     /**
-     * Sets a node's membership state (its standing). Also accepted if the node is already in that state.
+     * Sets a node's membership state. Also accepted if the node is already in that state.
      *
      * @param expected the expected state; null for any
      * @param wanted the new state; null removes a departing node that has no replicas left
      */
     record MarkNode(
             String nodeId,
-            @Nullable NodeStanding expected,
-            @Nullable NodeStanding wanted) implements RosterCommand {}
+            @Nullable MembershipState expected,
+            @Nullable MembershipState wanted) implements MembershipCommand {}
 
     /**
      * Starts to move a voting replica of a segment. A duplicate is accepted while the same move is in flight.
@@ -418,7 +418,7 @@ public sealed interface Command {
      * @param from the node that gives up the replica; empty adds a replica
      * @param to the node that gets the replica; empty removes a replica
      */
-    record BeginMove(long planVersion, int segment, String from, String to) implements RosterCommand {}
+    record BeginMove(long planVersion, int segment, String from, String to) implements MembershipCommand {}
 
     /**
      * Completes one phase of a replica move, which starts the next phase or ends the move. Accepted without effect if
@@ -426,10 +426,10 @@ public sealed interface Command {
      *
      * @param giveUp cancels the move; allowed only before the Raft group has added the new replica
      */
-    record AdvanceMove(long moveId, SeatMove.Phase done, boolean giveUp) implements RosterCommand {}
+    record AdvanceMove(long moveId, ReplicaMove.Phase done, boolean giveUp) implements MembershipCommand {}
 
     /** Makes a voting replica the preferred leader of its segment. Also accepted if it already is. */
-    record PreferOwner(long planVersion, int segment, String nodeId) implements RosterCommand {}
+    record PreferOwner(long planVersion, int segment, String nodeId) implements MembershipCommand {}
 
     /**
      * Raises the cluster's feature level. Accepted without effect if the level is that high already. Nodes of the first
@@ -437,7 +437,7 @@ public sealed interface Command {
      *
      * @param confirmedNodeIds the nodes that confirmed; the command is rejected if the cluster has any other by now
      */
-    record RaiseFeatureLevel(int level, List<String> confirmedNodeIds) implements RosterCommand {
+    record RaiseFeatureLevel(int level, List<String> confirmedNodeIds) implements MembershipCommand {
         public RaiseFeatureLevel {
             confirmedNodeIds = List.copyOf(confirmedNodeIds);
         }
@@ -449,7 +449,7 @@ public sealed interface Command {
      *
      * @param planVersion the command is rejected at any other version, so a late retry cannot undo a later change
      */
-    record ChangeNodeAddresses(long planVersion, NodeEntry node) implements RosterCommand {
+    record ChangeNodeAddresses(long planVersion, NodeEntry node) implements MembershipCommand {
         @Override
         public int requiredFeatureLevel() {
             return FeatureLevel.LEVEL_1;
@@ -458,7 +458,7 @@ public sealed interface Command {
 
     /**
      * The supertype of the commands that are declared in other files, such as {@link CatalogueCommand},
-     * {@link SeatCommand} and {@link ShrinkPool}.
+     * {@link BindingCommand} and {@link ShrinkPool}.
      */
-    non-sealed interface Further extends Command {}
+    non-sealed interface Extension extends Command {}
 }

@@ -55,7 +55,7 @@ public final class CommandLimits {
         } else if (command instanceof StaticCommand change) {
             return check(Claimant.subscriber(
                     change instanceof StaticCommand.Move move ? move.successor() : change.subscriber()));
-        } else if (command instanceof SeatCommand.KeepSeat keep) {
+        } else if (command instanceof BindingCommand.KeepBinding keep) {
             return keep.attachment().isPossible() ? null : "gateway_id";
         } else if (command instanceof Command.ReplaceNode replace) {
             return replace.node().nodeId().isEmpty() ? "node_id" : null;

@@ -6,7 +6,7 @@ import io.nexus.statemachine.model.FeatureLevel;
 import java.util.List;
 
 /** Meta group commands for the clients' credentials. Each returns {@link Outcome.CredentialAccepted}. */
-public sealed interface CredentialCommand extends Command.Further {
+public sealed interface CredentialCommand extends Command.Extension {
     @Override
     default int requiredFeatureLevel() {
         return FeatureLevel.LEVEL_1;

@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * Commands that make a retry safe. Both engines apply them; {@code docs/reference/retries.md} states the guarantees.
  */
-public sealed interface DedupCommand extends Command.Further {
+public sealed interface DedupCommand extends Command.Extension {
     /** An engine remembers a command id for at most this long, by the state's clock. */
     long WINDOW_MILLIS_MAX = 600_000;
 
@@ -83,8 +83,8 @@ public sealed interface DedupCommand extends Command.Further {
                     || command instanceof Command.Offer
                     || command instanceof Command.Release
                     || command instanceof Command.Decline
-                    || command instanceof SeatCommand.TakeSeat
-                    || command instanceof SeatCommand.KeepSeat
+                    || command instanceof BindingCommand.TakeBinding
+                    || command instanceof BindingCommand.KeepBinding
                     || (command instanceof Command.ReleaseGateway release && release.isOfEverything());
         }
 

@@ -7,7 +7,7 @@ import io.nexus.statemachine.model.FeatureLevel;
  *
  * @param unit the only unit to dismiss, or {@link #ALL_UNITS}
  */
-public record DismissCollisions(int instance, long unit) implements Command.Further {
+public record DismissCollisions(int instance, long unit) implements Command.Extension {
     public static final long ALL_UNITS = 1L << 32;
     public static final int ROWS_MAX = 1_000;
 

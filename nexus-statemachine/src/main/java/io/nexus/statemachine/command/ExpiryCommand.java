@@ -7,7 +7,7 @@ import io.nexus.statemachine.model.Heartbeat;
 import org.jspecify.annotations.Nullable;
 
 /** Commands that decide when a lease that has passed its deadline may end. */
-public sealed interface ExpiryCommand extends Command.Further {
+public sealed interface ExpiryCommand extends Command.Extension {
     @Override
     default int requiredFeatureLevel() {
         return FeatureLevel.LEVEL_2;

@@ -8,7 +8,7 @@ import io.nexus.statemachine.model.LeaseUsage;
  *
  * @param isSession a running session has the address; see {@link LeaseUsage#IMPORTED_SESSION}
  */
-public record ImportAllocation(Command.Allocate step, boolean isSession) implements Command.Further {
+public record ImportAllocation(Command.Allocate step, boolean isSession) implements Command.Extension {
     @Override
     public int requiredFeatureLevel() {
         return FeatureLevel.LEVEL_3;

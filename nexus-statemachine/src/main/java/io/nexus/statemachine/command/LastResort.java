@@ -7,7 +7,7 @@ import io.nexus.statemachine.model.FeatureLevel;
  * rejected with POOL_EXHAUSTED, so that a node can try the group's other pools first. That rejection's field has the time,
  * in milliseconds, since which the address has been suspect.
  */
-public record LastResort(Command command) implements Command.Further {
+public record LastResort(Command command) implements Command.Extension {
     public LastResort {
         if (command instanceof DedupCommand || command instanceof LastResort) {
             throw new IllegalArgumentException("LastResort cannot wrap another wrapper");

@@ -4,7 +4,7 @@ import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.FeatureLevel;
 
 /** Commands for a pool that may have lost writes, because it was restored from a backup or its segment was rebuilt. */
-public sealed interface LearningCommand extends Command.Further {
+public sealed interface LearningCommand extends Command.Extension {
     /** The words that tell a learning pool's rejection from the others with its reason. */
     String REFUSAL = "is learning which addresses are in use";
 

@@ -67,13 +67,13 @@ public sealed interface Outcome {
     }
 
     /**
-     * The result of the dry run {@link Command.Foresee}.
+     * The result of the dry run {@link Command.DryRun}.
      *
      * @param prospect the reason why this address would be selected
      * @param prefix the address or prefix that would be allocated now; a real request may get another if other requests
      *     come first
      */
-    record Foreseen(Prospect prospect, Prefix prefix) implements Outcome {}
+    record Predicted(Prospect prospect, Prefix prefix) implements Outcome {}
 
     /**
      * The result of one part of a BNG release.

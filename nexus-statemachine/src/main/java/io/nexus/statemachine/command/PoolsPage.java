@@ -11,7 +11,7 @@ import io.nexus.statemachine.command.Command.AdoptPools;
  * @param page the page number, starting at 1; pages must arrive in order
  * @param pages the total number of pages
  */
-public record PoolsPage(long recovery, int page, int pages, AdoptPools part) implements Command.Further {
+public record PoolsPage(long recovery, int page, int pages, AdoptPools part) implements Command.Extension {
     public PoolsPage {
         if (page < 1 || page > pages) {
             throw new IllegalArgumentException("Page " + page + " is outside the range 1 to " + pages);

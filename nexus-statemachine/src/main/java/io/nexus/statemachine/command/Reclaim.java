@@ -9,7 +9,7 @@ import io.nexus.statemachine.model.FeatureLevel;
  * @param generation as in {@link Command.Renew}; it does not apply to a lost allocation
  * @param renewedAtSeconds when a cluster last granted or renewed the allocation; 0 if only an accounting table shows it
  */
-public record Reclaim(Command.Allocate inUse, int generation, long renewedAtSeconds) implements Command.Further {
+public record Reclaim(Command.Allocate inUse, int generation, long renewedAtSeconds) implements Command.Extension {
     public Reclaim {
         if (inUse.requested() == null || generation < 0 || renewedAtSeconds < 0) {
             throw new IllegalArgumentException("Reclaim needs an address, and a generation and time of 0 or more");

@@ -8,7 +8,7 @@ import io.nexus.statemachine.model.FeatureLevel;
  * @param timeSeconds the Unix time by the wall clock, with which Prometheus compares it
  * @param alertAfterSeconds the age at which the last backup raises an alert; 0 for never, or {@link #UNCHANGED}
  */
-public record RecordBackup(long timeSeconds, long alertAfterSeconds) implements Command.Further {
+public record RecordBackup(long timeSeconds, long alertAfterSeconds) implements Command.Extension {
     public static final long UNCHANGED = -1;
 
     @Override

@@ -8,7 +8,7 @@ import io.nexus.statemachine.model.FeatureLevel;
  *
  * @param renewedAtSeconds the time of the last renewal that the caller has read
  */
-public record ReleaseUnused(Command.Release step, long renewedAtSeconds) implements Command.Further {
+public record ReleaseUnused(Command.Release step, long renewedAtSeconds) implements Command.Extension {
     @Override
     public int requiredFeatureLevel() {
         return FeatureLevel.LEVEL_3;

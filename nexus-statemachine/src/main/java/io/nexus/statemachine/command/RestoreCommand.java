@@ -9,7 +9,7 @@ import io.nexus.statemachine.model.Restoration;
 import java.util.List;
 
 /** Commands that restore a backup. Each can safely be applied again, and none changes data newer than the backup. */
-public sealed interface RestoreCommand extends Command.Further {
+public sealed interface RestoreCommand extends Command.Extension {
 
     /* --------------- the pool's segment --------------- */
 

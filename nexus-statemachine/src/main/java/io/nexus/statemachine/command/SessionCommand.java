@@ -20,7 +20,7 @@ import java.util.List;
  * does not end the device's earlier sessions, because per-family logins and multilink bundles look the same. Each Stop
  * is remembered for the deduplication window, so a late report claims no login and takes no free address.
  */
-public sealed interface SessionCommand extends Command.Further {
+public sealed interface SessionCommand extends Command.Extension {
     @Override
     default int requiredFeatureLevel() {
         return FeatureLevel.LEVEL_1;
@@ -31,14 +31,14 @@ public sealed interface SessionCommand extends Command.Further {
      * VERSION_MISMATCH, and changes nothing, if the step's identity does not fit the line: the proposer then tries
      * another.
      *
-     * @param step an Allocate, Offer, TakeSeat or KeepSeat
+     * @param step an Allocate, Offer, TakeBinding or KeepBinding
      */
     record Login(Command step, LoginAttempt attempt) implements SessionCommand {
         public Login {
             if (!(step instanceof Command.Allocate
                     || step instanceof Command.Offer
-                    || step instanceof SeatCommand.TakeSeat
-                    || step instanceof SeatCommand.KeepSeat)) {
+                    || step instanceof BindingCommand.TakeBinding
+                    || step instanceof BindingCommand.KeepBinding)) {
                 throw new IllegalArgumentException(
                         "Login cannot wrap " + step.getClass().getSimpleName());
             }

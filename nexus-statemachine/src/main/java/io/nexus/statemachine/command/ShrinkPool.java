@@ -13,4 +13,4 @@ package io.nexus.statemachine.command;
  *
  * @param revision the pool revision that defines the remaining range
  */
-public record ShrinkPool(int instance, int revision) implements Command.Further {}
+public record ShrinkPool(int instance, int revision) implements Command.Extension {}

@@ -5,7 +5,7 @@ import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.StaticOrigin;
 
 /** Changes a {@linkplain StaticOrigin static address}. A login that requests an address makes it static by itself. */
-public sealed interface StaticCommand extends Command.Further {
+public sealed interface StaticCommand extends Command.Extension {
     int instance();
 
     Prefix prefix();

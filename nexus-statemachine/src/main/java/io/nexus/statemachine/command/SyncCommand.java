@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Commands for BNGs that <em>synchronize</em>: they call regularly, and state their session table when asked. */
-public sealed interface SyncCommand extends Command.Further
+public sealed interface SyncCommand extends Command.Extension
         permits SyncCommand.Call,
                 SyncCommand.OpenPoolAwaiting,
                 SyncCommand.RequestTable,

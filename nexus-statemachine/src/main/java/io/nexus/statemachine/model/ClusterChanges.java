@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
  * The membership changes and replica moves that are in progress in a cluster. It complements the {@link ClusterPlan}.
  *
  * @param version starts at 0 and increases with each change
- * @param standings the membership state by node id; a node without an entry is {@link NodeStanding#ACTIVE}
+ * @param standings the membership state by node id; a node without an entry is {@link MembershipState#ACTIVE}
  * @param moves the replica moves in the order in which they began, at most one per segment
  * @param nextMove the id that the next move gets
  */
 public record ClusterChanges(
-        long version, SortedMap<String, NodeStanding> standings, List<SeatMove> moves, long nextMove) {
+        long version, SortedMap<String, MembershipState> standings, List<ReplicaMove> moves, long nextMove) {
     /** The maximum number of concurrent replica moves in the cluster. */
     public static final int MOVES_MAX = 2;
 
@@ -29,31 +29,31 @@ public record ClusterChanges(
     }
 
     /** Returns the node's membership state. */
-    public NodeStanding membershipState(String nodeId) {
-        return standings.getOrDefault(nodeId, NodeStanding.ACTIVE);
+    public MembershipState membershipState(String nodeId) {
+        return standings.getOrDefault(nodeId, MembershipState.ACTIVE);
     }
 
     /** Returns the same as {@link #membershipState(String)}. */
-    public NodeStanding standing(String nodeId) {
+    public MembershipState standing(String nodeId) {
         return membershipState(nodeId);
     }
 
     /** Returns the segment's replica move, or null if none is in progress. */
-    public @Nullable SeatMove moveOf(int segment) {
+    public @Nullable ReplicaMove moveOf(int segment) {
         return moves.stream()
                 .filter(move -> move.segment() == segment)
                 .findFirst()
                 .orElse(null);
     }
 
-    public @Nullable SeatMove move(long id) {
+    public @Nullable ReplicaMove move(long id) {
         return moves.stream().filter(move -> move.id() == id).findFirst().orElse(null);
     }
 
     /** Sets the node's membership state. */
-    public ClusterChanges with(String nodeId, NodeStanding standing) {
-        SortedMap<String, NodeStanding> next = new TreeMap<>(standings);
-        if (standing == NodeStanding.ACTIVE) {
+    public ClusterChanges with(String nodeId, MembershipState standing) {
+        SortedMap<String, MembershipState> next = new TreeMap<>(standings);
+        if (standing == MembershipState.ACTIVE) {
             next.remove(nodeId);
         } else {
             next.put(nodeId, standing);
@@ -63,18 +63,18 @@ public record ClusterChanges(
 
     /** Drops the membership state of a node that has left the cluster. */
     public ClusterChanges without(String nodeId) {
-        return with(nodeId, NodeStanding.ACTIVE);
+        return with(nodeId, MembershipState.ACTIVE);
     }
 
     /** Adds a replica move with the next id. */
-    public ClusterChanges begin(int segment, String from, String to, SeatMove.Phase phase, long nowMillis) {
-        List<SeatMove> next = new ArrayList<>(moves);
-        next.add(new SeatMove(nextMove, segment, from, to, phase, nowMillis));
+    public ClusterChanges begin(int segment, String from, String to, ReplicaMove.Phase phase, long nowMillis) {
+        List<ReplicaMove> next = new ArrayList<>(moves);
+        next.add(new ReplicaMove(nextMove, segment, from, to, phase, nowMillis));
         return new ClusterChanges(version + 1, standings, next, nextMove + 1);
     }
 
     /** Replaces the move that has the same id. */
-    public ClusterChanges advanced(SeatMove move) {
+    public ClusterChanges advanced(ReplicaMove move) {
         return mapMoves(existing -> existing.id() == move.id() ? move : existing);
     }
 
@@ -94,21 +94,21 @@ public record ClusterChanges(
 
     /**
      * Substitutes a replacement node for the old one in the moves and membership states. The new node inherits the
-     * state, except that {@link NodeStanding#REMOVED} becomes {@link NodeStanding#ACTIVE}.
+     * state, except that {@link MembershipState#REMOVED} becomes {@link MembershipState#ACTIVE}.
      */
     public ClusterChanges renamed(String oldNodeId, String newNodeId) {
-        NodeStanding standing = membershipState(oldNodeId);
+        MembershipState standing = membershipState(oldNodeId);
         boolean isAffected =
-                standing != NodeStanding.ACTIVE || moves.stream().anyMatch(move -> move.concerns(oldNodeId));
+                standing != MembershipState.ACTIVE || moves.stream().anyMatch(move -> move.concerns(oldNodeId));
         if (!isAffected) {
             return this;
         }
         ClusterChanges moved = mapMoves(move -> move.renamed(oldNodeId, newNodeId));
         return moved.without(oldNodeId)
-                .with(newNodeId, standing == NodeStanding.REMOVED ? NodeStanding.ACTIVE : standing);
+                .with(newNodeId, standing == MembershipState.REMOVED ? MembershipState.ACTIVE : standing);
     }
 
-    private ClusterChanges mapMoves(UnaryOperator<SeatMove> change) {
+    private ClusterChanges mapMoves(UnaryOperator<ReplicaMove> change) {
         return new ClusterChanges(
                 version + 1, standings, moves.stream().map(change).toList(), nextMove);
     }

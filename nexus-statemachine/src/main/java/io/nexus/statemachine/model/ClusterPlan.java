@@ -7,7 +7,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
- * The cluster topology: the members, the settings fixed at bootstrap, and the replica assignments ("seats").
+ * The cluster topology: the members, the settings fixed at bootstrap, and the replica assignments.
  *
  * <p>The topology also defines which segments exist. Segments 1 to {@code segmentCount} divide the hash ring. Higher
  * numbers are single-replica ("lone") segments, each of which has one voting replica and stores single-replica pools.
@@ -18,7 +18,8 @@ import java.util.stream.IntStream;
  * @param segmentCount the number of ring segments, fixed at bootstrap
  * @param formatVersion encodes the {@link FeatureLevel}
  * @param seats the node ids of each Raft group's voting replicas, preferred leader first; indexed by segment, where 0
- *     is the meta group
+ *     is the meta group. The component has this name because {@code node.json} stores it as a field; read it with
+ *     {@link #votersBySegment}.
  */
 public record ClusterPlan(
         long version,
@@ -110,13 +111,13 @@ public record ClusterPlan(
     /* Derived versions */
 
     /** Returns the next version, with the given members and replica assignments. */
-    public ClusterPlan next(List<NodeEntry> newNodes, List<List<String>> newSeats) {
+    public ClusterPlan next(List<NodeEntry> newNodes, List<List<String>> newVoters) {
         return new ClusterPlan(
-                version + 1, clusterId, newNodes, segmentCount, hashSeed, formatVersion, virtualNodes, newSeats);
+                version + 1, clusterId, newNodes, segmentCount, hashSeed, formatVersion, virtualNodes, newVoters);
     }
 
     /** Returns the next version, with the voting replicas of one segment changed. */
-    public ClusterPlan reseated(int segment, UnaryOperator<List<String>> change) {
+    public ClusterPlan withVoters(int segment, UnaryOperator<List<String>> change) {
         List<List<String>> next = new ArrayList<>(seats);
         next.set(segment, change.apply(seats.get(segment)));
         return next(nodes, next);

@@ -43,8 +43,8 @@ public final class RowKeys {
 
     public static final byte REUSE_WAIT = 0x0C;
 
-    /** Pool group bindings, see {@link SeatKeys}. */
-    public static final byte SEAT = 0x13;
+    /** Pool group bindings, see {@link BindingKeys}. */
+    public static final byte GROUP_BINDING = 0x13;
 
     public static final byte PLAN = 0x21;
     public static final byte ENTRY = 0x22;

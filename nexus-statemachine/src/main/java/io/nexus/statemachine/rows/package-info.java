@@ -47,7 +47,7 @@
  * +------+---------------+
  * | 0x13 | group u32     |                REVISION    of a pool group, in its home segment, u32
  * +------+---------------+--------------+
- * | 0x13 | group u32     | holder 16 B  | SEAT        {@link io.nexus.statemachine.rows.SeatRow}
+ * | 0x13 | group u32     | holder 16 B  | GROUP_BINDING {@link io.nexus.statemachine.rows.BindingRow}
  * +------+---------------+--------------+
  * | 0x21 |                                PLAN         \
  * | 0x22 | instance u32  |                ENTRY         } meta group, see the catalogue

@@ -97,7 +97,7 @@ final class CommandSequence {
             for (int n = random.nextInt(1, 4); n > 0; n--) {
                 Envelope next = next();
                 if (next.command() instanceof Command.Allocate wish && random.nextInt(8) == 0) {
-                    batch.add(fresh(new Command.Foresee(wish)));
+                    batch.add(fresh(new Command.DryRun(wish)));
                 }
                 batch.add(next);
             }
@@ -199,11 +199,11 @@ final class CommandSequence {
         }
         for (int i = 0; i < batch.size(); i++) {
             Envelope envelope = batch.get(i);
-            boolean isAsked = envelope.command() instanceof Command.Foresee ask
+            boolean isAsked = envelope.command() instanceof Command.DryRun ask
                     && i + 1 < batch.size()
-                    && batch.get(i + 1).command() == ask.wish();
+                    && batch.get(i + 1).command() == ask.allocate();
             if (isAsked && !promisesAlone) {
-                foreseen(
+                predicted(
                         batch.get(i + 1),
                         applied.outcomes().get(i),
                         applied.outcomes().get(i + 1));
@@ -223,22 +223,22 @@ final class CommandSequence {
         }
     }
 
-    /** What is foreseen is what happens, but for what a repetition is told, and for chance. */
-    private void foreseen(Envelope next, Outcome foreseen, Outcome outcome) {
+    /** What is predicted is what happens, but for what a repetition is told, and for chance. */
+    private void predicted(Envelope next, Outcome predicted, Outcome outcome) {
         boolean isNew = proposed.stream().noneMatch(old -> old.envelope.commandId() == next.commandId());
         if (!isNew || !(next.command() instanceof Command.Allocate wish)) {
             return;
         }
-        if (foreseen instanceof Outcome.Foreseen is) {
+        if (predicted instanceof Outcome.Predicted is) {
             boolean isChance = is.prospect() == Prospect.NEXT_FREE
                     && model.pools.get(wish.instance()).terms().policy() == AllocPolicy.RANDOM;
             require(
                     outcome instanceof Accepted given
                             && given.changed() == (is.prospect() != Prospect.HELD_ALREADY)
                             && (isChance || given.allocations().get(0).prefix().equals(is.prefix())),
-                    "foreseen " + is + ", and then " + outcome);
+                    "predicted " + is + ", and then " + outcome);
         } else {
-            require(foreseen.equals(outcome), "foreseen " + foreseen + ", and then " + outcome);
+            require(predicted.equals(outcome), "predicted " + predicted + ", and then " + outcome);
         }
     }
 

@@ -1,8 +1,8 @@
 package io.nexus.statemachine.allocator;
 
+import io.nexus.statemachine.command.BindingCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ExpiryCommand;
-import io.nexus.statemachine.command.SeatCommand;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AllocType;
@@ -156,12 +156,12 @@ public final class RandomSessionCommands {
         Identity holder = oneIn(3) ? line.identity(subscriber, bng, 0) : Identity.of(subscriber);
         Attachment attachment = attachment(bng);
         byte[] mac = oneIn(2) ? TestSegment.NO_MAC : new byte[] {0, 0, 0, 0, 0, (byte) line.mac()};
-        SeatCommand.GroupView group = new SeatCommand.GroupView(10, 0, List.of(instance));
+        BindingCommand.GroupView group = new BindingCommand.GroupView(10, 0, List.of(instance));
         Command step = switch (random.nextInt(8)) {
             case 0 -> new Command.Offer(instance, holder, mac, null, 30, attachment);
-            case 1 -> new SeatCommand.TakeSeat(group, instance, false, holder, mac, null, null, 300, attachment);
+            case 1 -> new BindingCommand.TakeBinding(group, instance, false, holder, mac, null, null, 300, attachment);
             case 2 ->
-                new SeatCommand.KeepSeat(
+                new BindingCommand.KeepBinding(
                         instance,
                         1 + 2 * random.nextInt(4),
                         true,

@@ -3,12 +3,12 @@ package io.nexus.statemachine.allocator;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.RowChange;
 import io.nexus.statemachine.command.Batch;
+import io.nexus.statemachine.command.BindingCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.Envelope;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.RestoreCommand;
-import io.nexus.statemachine.command.SeatCommand;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.command.ShrinkPool;
 import io.nexus.statemachine.compat.HighestLevels;
@@ -38,7 +38,7 @@ public final class SegmentWorkload {
     private static final int RESTORED_RANGE_POOL = 6;
     private static final int REMOTE_POOL = 7;
     private static final long BACKUP = 11;
-    private static final SeatCommand.GroupView GROUP = new SeatCommand.GroupView(9, 0, List.of(1, 2));
+    private static final BindingCommand.GroupView GROUP = new BindingCommand.GroupView(9, 0, List.of(1, 2));
 
     private final Replica replica;
     private final SplittableRandom random;
@@ -101,9 +101,9 @@ public final class SegmentWorkload {
                 || command instanceof Command.Confirm
                 || command instanceof Command.Reserve
                 || command instanceof Command.Unreserve
-                || command instanceof SeatCommand.TakeSeat
-                || command instanceof SeatCommand.ClaimSeat
-                || command instanceof SeatCommand.KeepSeat
+                || command instanceof BindingCommand.TakeBinding
+                || command instanceof BindingCommand.ClaimBinding
+                || command instanceof BindingCommand.KeepBinding
                 || command instanceof DedupCommand.Pin;
         return hasReceipt ? retries.firstAttempt(command) : command;
     }
@@ -127,17 +127,18 @@ public final class SegmentWorkload {
         int instance = known.instance();
         boolean flag = random.nextBoolean();
         return switch (random.nextInt(9)) {
-            case 0 -> new Command.Foresee(TestSegment.allocate(instance, "s" + random.nextInt(7)));
+            case 0 -> new Command.DryRun(TestSegment.allocate(instance, "s" + random.nextInt(7)));
             case 1 -> new Command.ReleaseGateway(instance, "g0", nowMillis - 5_000, flag ? 0 : -1);
             case 2, 3 ->
-                new SeatCommand.TakeSeat(
+                new BindingCommand.TakeBinding(
                         GROUP, random.nextInt(3), flag, owner, known.mac(), null, null, 30, Attachment.NONE);
-            case 4 -> new SeatCommand.ClaimSeat(GROUP, owner, null, remote(owner), flag);
-            case 5 -> new SeatCommand.ClaimSeat(GROUP, owner, SeatCommand.Holding.of(remote(owner)), null, flag);
-            case 6 -> new SeatCommand.ForgetClaim(GROUP.group(), owner, SeatCommand.Holding.of(remote(owner)));
-            case 7 -> new SeatCommand.LeaveSeat(instance, owner, known.causalLength());
+            case 4 -> new BindingCommand.ClaimBinding(GROUP, owner, null, remote(owner), flag);
+            case 5 ->
+                new BindingCommand.ClaimBinding(GROUP, owner, BindingCommand.Holding.of(remote(owner)), null, flag);
+            case 6 -> new BindingCommand.ForgetClaim(GROUP.group(), owner, BindingCommand.Holding.of(remote(owner)));
+            case 7 -> new BindingCommand.WithdrawOffer(instance, owner, known.causalLength());
             default ->
-                new SeatCommand.KeepSeat(
+                new BindingCommand.KeepBinding(
                         instance,
                         known.causalLength(),
                         flag,

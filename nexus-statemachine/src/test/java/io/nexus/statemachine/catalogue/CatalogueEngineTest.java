@@ -210,7 +210,7 @@ class CatalogueEngineTest {
     /* --------------- nodes --------------- */
 
     @Test
-    void replace_lostNode_givesItsEntryAndSeatsToTheNewOne() {
+    void replace_lostNode_givesItsEntryAndReplicasToTheNewOne() {
         ReplaceNode replace = new ReplaceNode("n2", node("n4"));
 
         assertThat(catalogue.apply(replace)).isEqualTo(Accepted.CHANGED);
@@ -218,7 +218,7 @@ class CatalogueEngineTest {
         ClusterPlan plan = storedPlan(catalogue);
         assertThat(plan.version()).isEqualTo(2);
         assertThat(plan.nodes()).containsExactly(node("n1"), node("n4"), node("n3"));
-        assertThat(plan.seats())
+        assertThat(plan.votersBySegment())
                 .containsExactly(List.of("n1", "n4", "n3"), List.of("n4", "n3", "n1"), List.of("n3", "n1"));
         assertThat(catalogue.apply(replace)).isEqualTo(Accepted.UNCHANGED);
         assertThat(catalogue.last().updates()).isEmpty();
@@ -271,11 +271,11 @@ class CatalogueEngineTest {
     }
 
     private static ClusterPlan plan(String clusterId, int segments) {
-        List<List<String>> seats = new ArrayList<>();
+        List<List<String>> replicaSets = new ArrayList<>();
         for (int i = 0; i <= segments; i++) {
-            seats.add(List.of("n1"));
+            replicaSets.add(List.of("n1"));
         }
-        return new ClusterPlan(1, clusterId, List.of(node("n1")), segments, 42, 1, 150, seats);
+        return new ClusterPlan(1, clusterId, List.of(node("n1")), segments, 42, 1, 150, replicaSets);
     }
 
     private static ClusterPlan storedPlan(CatalogueFixture catalogue) {

@@ -26,7 +26,8 @@ final class ChangeNodeAddressesTest {
         Command change = new ChangeNodeAddresses(PLAN.version(), at("n2", "new"));
         assertThat(catalogue.apply(change)).isEqualTo(Accepted.CHANGED);
         assertThat(catalogue.apply(change)).isEqualTo(Accepted.UNCHANGED);
-        assertThat(plan()).isEqualTo(PLAN.next(List.of(node("n1"), at("n2", "new"), node("n3")), PLAN.seats()));
+        assertThat(plan())
+                .isEqualTo(PLAN.next(List.of(node("n1"), at("n2", "new"), node("n3")), PLAN.votersBySegment()));
     }
 
     @Test
@@ -51,8 +52,8 @@ final class ChangeNodeAddressesTest {
 
     @Test
     void clusterOnOneMachine_mayLeaveLoopbackNodeByNode() {
-        ClusterPlan halfway =
-                PLAN.next(List.of(at("n1", "10.0.0.1"), at("n2", "127.0.0.2"), at("n3", "127.0.0.3")), PLAN.seats());
+        ClusterPlan halfway = PLAN.next(
+                List.of(at("n1", "10.0.0.1"), at("n2", "127.0.0.2"), at("n3", "127.0.0.3")), PLAN.votersBySegment());
         assertThat(AddressChangeValidator.conflict(halfway, at("n2", "10.0.0.2")))
                 .isEmpty();
         assertThat(AddressChangeValidator.conflict(halfway, at("n2", "127.0.0.9")))

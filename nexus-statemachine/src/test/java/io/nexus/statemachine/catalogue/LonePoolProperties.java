@@ -8,8 +8,8 @@ import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Accepted;
 import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
-import io.nexus.statemachine.model.NodeStanding;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Reason;
@@ -47,14 +47,14 @@ class LonePoolProperties {
             CatalogueFixture cluster = CatalogueFixture.founded();
             Map<Integer, PoolEntry> pools = new HashMap<>();
             for (int number = 0; number < 40; number++) {
-                List<List<String>> before = plan(cluster).seats();
+                List<List<String>> before = plan(cluster).votersBySegment();
                 PoolEntry made = entry(cluster.apply(create(number)));
                 pools.put(made.instance(), made);
                 ClusterPlan plan = plan(cluster);
 
                 assertThat(plan.isLone(made.segment())).isTrue();
-                assertThat(plan.seats().subList(0, before.size())).isEqualTo(before);
-                assertThat(plan.seats().get(made.segment())).hasSize(1);
+                assertThat(plan.votersBySegment().subList(0, before.size())).isEqualTo(before);
+                assertThat(plan.votersBySegment().get(made.segment())).hasSize(1);
                 assertThat(plan.groupCount()).isLessThanOrEqualTo(CatalogueFixture.PLAN.groupCount() + 3);
                 if (number < 3) {
                     assertThat(plan.groupCount()).as("one for each node").isEqualTo(before.size() + 1);
@@ -82,7 +82,7 @@ class LonePoolProperties {
         PoolEntry made = entry(catalogue.apply(create(1, "n2")));
 
         assertThat(made.segment()).isEqualTo(3);
-        assertThat(plan(catalogue).seats().get(3)).containsExactly("n2");
+        assertThat(plan(catalogue).votersBySegment().get(3)).containsExactly("n2");
         assertThat(catalogue.rows.get(CatalogueKeys.founder(3))).isEqualTo("n2".getBytes(StandardCharsets.UTF_8));
         assertThat(catalogue.apply(create(1, "n3"))).isEqualTo(Accepted.of(false, made));
         assertThat(entry(catalogue.apply(create(2, "n2"))).segment())
@@ -93,12 +93,12 @@ class LonePoolProperties {
 
     @Test
     void aNodeThatIsDrainedOrUnknown_getsNone() {
-        catalogue.apply(new Command.MarkNode("n2", null, NodeStanding.DRAINING));
+        catalogue.apply(new Command.MarkNode("n2", null, MembershipState.DRAINING));
 
         assertThat(reason(create(1, "n2"))).isEqualTo(Reason.INVALID_FIELD);
         assertThat(reason(create(1, "n9"))).isEqualTo(Reason.INVALID_FIELD);
         assertThat(entry(catalogue.apply(create(1, "n2", "n3"))).segment()).isEqualTo(3);
-        assertThat(plan(catalogue).seats().get(3)).containsExactly("n3");
+        assertThat(plan(catalogue).votersBySegment().get(3)).containsExactly("n3");
     }
 
     @Test
@@ -120,9 +120,10 @@ class LonePoolProperties {
             int segment = 3 + made;
             catalogue.apply(new Command.BeginMove(plan(catalogue).version(), segment, "n1", "n2"));
             long move = made + 1;
-            catalogue.apply(new Command.AdvanceMove(move, io.nexus.statemachine.model.SeatMove.Phase.PREPARE, false));
-            catalogue.apply(new Command.AdvanceMove(move, io.nexus.statemachine.model.SeatMove.Phase.SWITCH, false));
-            catalogue.apply(new Command.AdvanceMove(move, io.nexus.statemachine.model.SeatMove.Phase.RETIRE, false));
+            catalogue.apply(
+                    new Command.AdvanceMove(move, io.nexus.statemachine.model.ReplicaMove.Phase.PREPARE, false));
+            catalogue.apply(new Command.AdvanceMove(move, io.nexus.statemachine.model.ReplicaMove.Phase.SWITCH, false));
+            catalogue.apply(new Command.AdvanceMove(move, io.nexus.statemachine.model.ReplicaMove.Phase.RETIRE, false));
         }
 
         assertThat(((Rejected) catalogue.apply(create(200, "n1"))).detail()).contains("its limit of 16");
@@ -132,7 +133,7 @@ class LonePoolProperties {
 
     /** A rebuilt catalogue that has lost a lone segment hears of its pools from the segment itself. */
     @Test
-    void rebuiltCatalogue_seatsTheSegmentsOfPoolsThatAreAdopted() {
+    void rebuiltCatalogue_placesTheSegmentsOfPoolsThatAreAdopted() {
         PoolEntry known = entry(catalogue.apply(create(1)));
         CatalogueFixture rebuilt = CatalogueFixture.founded();
         rebuilt.apply(new Command.BeginIncarnation(new io.nexus.statemachine.model.Incarnation(
@@ -143,7 +144,7 @@ class LonePoolProperties {
 
         assertThat(((Accepted) rebuilt.apply(new Command.FindPool("p1"))).pool())
                 .isEqualTo(known);
-        assertThat(plan(rebuilt).seats().get(known.segment())).containsExactly("n3");
+        assertThat(plan(rebuilt).votersBySegment().get(known.segment())).containsExactly("n3");
         assertThat(rebuilt.apply(new Command.FindPool("far"))).isInstanceOf(Rejected.class);
     }
 

@@ -11,7 +11,7 @@ import io.nexus.statemachine.command.Command.RaiseFeatureLevel;
 import io.nexus.statemachine.command.Outcome.Accepted;
 import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.model.ClusterPlan;
-import io.nexus.statemachine.model.NodeStanding;
+import io.nexus.statemachine.model.MembershipState;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -30,7 +30,7 @@ final class RaiseFeatureLevelTest {
         assertThat(plan().featureLevel()).isEqualTo(1);
         assertThat(plan().formatVersion()).isEqualTo(3);
         assertThat(plan().version()).isEqualTo(before.version() + 1);
-        assertThat(plan().seats()).isEqualTo(before.seats());
+        assertThat(plan().votersBySegment()).isEqualTo(before.votersBySegment());
     }
 
     @Test
@@ -65,7 +65,7 @@ final class RaiseFeatureLevelTest {
 
     @Test
     void raise_ignoresANodeThatWasRemovedAsDead() {
-        catalogue.apply(new MarkNode("n2", null, NodeStanding.REMOVED));
+        catalogue.apply(new MarkNode("n2", null, MembershipState.REMOVED));
 
         assertThat(catalogue.apply(new RaiseFeatureLevel(1, List.of("n1", "n3"))))
                 .isEqualTo(Accepted.CHANGED);

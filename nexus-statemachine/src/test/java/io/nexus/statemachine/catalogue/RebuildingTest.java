@@ -16,7 +16,7 @@ import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.Incarnation;
-import io.nexus.statemachine.model.NodeStanding;
+import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
@@ -52,7 +52,8 @@ class RebuildingTest {
         Incarnation next = incarnation(1, 2, 5, "n3", "n1");
         assertThat(catalogue.apply(new Command.RecoverSegment(next))).isEqualTo(Accepted.CHANGED);
         assertThat(plan().version()).isEqualTo(2);
-        assertThat(plan().seats()).containsExactly(List.of("n1", "n2", "n3"), List.of("n3", "n1"), List.of("n3", "n1"));
+        assertThat(plan().votersBySegment())
+                .containsExactly(List.of("n1", "n2", "n3"), List.of("n3", "n1"), List.of("n3", "n1"));
         byte[] row = Objects.requireNonNull(catalogue.rows.get(CatalogueKeys.incarnation(1)));
         assertThat(IncarnationCodec.decode(ByteBuffer.wrap(row))).isEqualTo(next);
 
@@ -82,7 +83,7 @@ class RebuildingTest {
         assertThat(plan().version()).isEqualTo(2L << 32);
         assertThat(changes().version()).isEqualTo(2L << 32);
         assertThat(changes().moves()).hasSize(1);
-        catalogue.apply(new Command.MarkNode("n3", null, NodeStanding.DRAINING));
+        catalogue.apply(new Command.MarkNode("n3", null, MembershipState.DRAINING));
         assertThat(changes().version()).isEqualTo((2L << 32) + 1);
         catalogue.apply(new Command.BeginIncarnation(incarnation(0, 3, 6, "n1")));
         assertThat(plan().version()).isEqualTo(3L << 32);
@@ -100,7 +101,7 @@ class RebuildingTest {
                 ((Accepted) catalogue.apply(new Command.CreatePool(spec("p", "default", "10.0.0.0/24")))).pool();
         assertThat(catalogue.apply(new Command.BeginIncarnation(incarnation(0, 2, 5, "n2"))))
                 .isEqualTo(Accepted.CHANGED);
-        assertThat(plan().seats().get(0)).containsExactly("n2");
+        assertThat(plan().votersBySegment().get(0)).containsExactly("n2");
         assertThat(catalogue.apply(new Command.BeginIncarnation(incarnation(0, 2, 5, "n2"))))
                 .isEqualTo(Accepted.UNCHANGED);
 

@@ -2,10 +2,10 @@ package io.nexus.statemachine.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.statemachine.command.BindingCommand;
 import io.nexus.statemachine.command.CatalogueCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
-import io.nexus.statemachine.command.SeatCommand;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Family;
@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** What is written about groups, seats and ISPs is read back as it was. */
+/** What is written about groups, bindings and ISPs is read back as it was. */
 final class GroupCodecProperties {
     @Test
     void commands_areReadBackAsTheyWere() {
@@ -52,10 +52,10 @@ final class GroupCodecProperties {
 
     private static List<Command> commands(SplittableRandom random) {
         RandomModel model = new RandomModel(random);
-        SeatCommand.GroupView view =
-                new SeatCommand.GroupView(random.nextInt(9), random.nextInt(9), List.of(random.nextInt(9), 7));
+        BindingCommand.GroupView view =
+                new BindingCommand.GroupView(random.nextInt(9), random.nextInt(9), List.of(random.nextInt(9), 7));
         Prefix prefix = model.prefix();
-        SeatCommand.Holding holding = new SeatCommand.Holding(random.nextInt(9), prefix, random.nextInt(9));
+        BindingCommand.Holding holding = new BindingCommand.Holding(random.nextInt(9), prefix, random.nextInt(9));
         byte[] mac = new byte[random.nextBoolean() ? 6 : 0];
         boolean flag = random.nextBoolean();
         AllocType type = flag ? AllocType.STICKY : null;
@@ -69,7 +69,7 @@ final class GroupCodecProperties {
                         new CatalogueCommand.PutIsp(isp(model, random), -1), flag, random.nextBoolean()),
                 new CatalogueCommand.RemoveIsp("i", random.nextInt(9) - 1),
                 new CatalogueCommand.FindIsp("i"),
-                new SeatCommand.TakeSeat(
+                new BindingCommand.TakeBinding(
                         view,
                         random.nextInt(9),
                         flag,
@@ -79,9 +79,9 @@ final class GroupCodecProperties {
                         type,
                         random.nextInt(99),
                         Attachment.NONE),
-                new SeatCommand.ClaimSeat(
+                new BindingCommand.ClaimBinding(
                         view, model.identity(), flag ? holding : null, flag ? null : model.allocation(), flag),
-                new SeatCommand.KeepSeat(
+                new BindingCommand.KeepBinding(
                         random.nextInt(9),
                         random.nextInt(9),
                         flag,
@@ -92,8 +92,8 @@ final class GroupCodecProperties {
                         type,
                         random.nextInt(99),
                         Attachment.NONE),
-                new SeatCommand.LeaveSeat(random.nextInt(9), model.identity(), random.nextInt(9)),
-                new SeatCommand.ForgetClaim(random.nextInt(9), model.identity(), holding));
+                new BindingCommand.WithdrawOffer(random.nextInt(9), model.identity(), random.nextInt(9)),
+                new BindingCommand.ForgetClaim(random.nextInt(9), model.identity(), holding));
     }
 
     private static List<String> names(SplittableRandom random) {

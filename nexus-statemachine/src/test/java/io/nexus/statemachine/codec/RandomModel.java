@@ -26,8 +26,8 @@ import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
-import io.nexus.statemachine.model.NodeStanding;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolExtent;
 import io.nexus.statemachine.model.PoolSpec;
@@ -35,7 +35,7 @@ import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Prospect;
 import io.nexus.statemachine.model.Reason;
-import io.nexus.statemachine.model.SeatMove;
+import io.nexus.statemachine.model.ReplicaMove;
 import io.nexus.statemachine.model.Stage;
 import io.nexus.statemachine.model.TableToken;
 import io.nexus.statemachine.model.UnplacedSessions;
@@ -169,7 +169,7 @@ public final class RandomModel {
                         number(),
                         attachment());
             case 26 ->
-                new Command.Foresee(new Command.Allocate(
+                new Command.DryRun(new Command.Allocate(
                         count(), identity(), mac(), maybe(this::prefix), maybe(this::allocType), number()));
             case 3 -> new Command.Renew(count(), identity(), number(), generation(), attachment());
             case 4 -> new Command.Release(count(), identity(), maybe(this::prefix), generation(), text());
@@ -194,9 +194,11 @@ public final class RandomModel {
             case 19 -> new Command.AdmitNode(nodeEntry(), text());
             case 20 ->
                 new Command.MarkNode(
-                        text(), maybe(() -> oneOf(NodeStanding.values())), maybe(() -> oneOf(NodeStanding.values())));
+                        text(),
+                        maybe(() -> oneOf(MembershipState.values())),
+                        maybe(() -> oneOf(MembershipState.values())));
             case 21 -> new Command.BeginMove(number(), count(), text(), text());
-            case 22 -> new Command.AdvanceMove(number(), oneOf(SeatMove.Phase.values()), random.nextBoolean());
+            case 22 -> new Command.AdvanceMove(number(), oneOf(ReplicaMove.Phase.values()), random.nextBoolean());
             case 23 -> new Command.PreferOwner(number(), count(), text());
             case 24 ->
                 switch (random.nextInt(3)) {
@@ -220,7 +222,7 @@ public final class RandomModel {
         }
         if (random.nextInt(4) == 0) {
             return random.nextBoolean()
-                    ? new Outcome.Foreseen(oneOf(Prospect.values()), prefix())
+                    ? new Outcome.Predicted(oneOf(Prospect.values()), prefix())
                     : new Outcome.ReleasedPart(number(), number());
         }
         return new Outcome.Accepted(
@@ -299,12 +301,12 @@ public final class RandomModel {
 
     public ClusterPlan clusterPlan() {
         int segments = random.nextInt(20);
-        List<List<String>> seats = new ArrayList<>();
+        List<List<String>> replicaSets = new ArrayList<>();
         for (int i = 0; i <= segments; i++) {
-            seats.add(list(4, this::text));
+            replicaSets.add(list(4, this::text));
         }
         return new ClusterPlan(
-                number(), text(), list(5, this::nodeEntry), segments, random.nextLong(), count(), count(), seats);
+                number(), text(), list(5, this::nodeEntry), segments, random.nextLong(), count(), count(), replicaSets);
     }
 
     public NodeEntry nodeEntry() {

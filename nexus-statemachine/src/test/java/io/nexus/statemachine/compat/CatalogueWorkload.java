@@ -21,15 +21,15 @@ import io.nexus.statemachine.model.Incarnation;
 import io.nexus.statemachine.model.IspEntry;
 import io.nexus.statemachine.model.IspSpec;
 import io.nexus.statemachine.model.LoginPolicy;
+import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
-import io.nexus.statemachine.model.NodeStanding;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.RadiusAttribute;
+import io.nexus.statemachine.model.ReplicaMove;
 import io.nexus.statemachine.model.Role;
-import io.nexus.statemachine.model.SeatMove;
 import io.nexus.statemachine.rows.RowKeys;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -197,14 +197,14 @@ final class CatalogueWorkload {
     private Command membershipCommand() {
         ClusterPlan plan = plan();
         int segment = random.nextInt(3);
-        String member = recent(plan.seats().get(segment));
+        String member = recent(plan.votersBySegment().get(segment));
         String token = "t" + random.nextInt(3);
         NodeEntry newcomer = node("n" + (4 + random.nextInt(5)));
         return switch (random.nextInt(15)) {
             case 0 -> new Command.IssueToken(token, nowMillis + 600_000);
             case 1 -> new Command.AdmitNode(newcomer, token);
-            case 2 -> new Command.MarkNode(nodeId(), null, NodeStanding.ACTIVE);
-            case 3 -> new Command.MarkNode(nodeId(), NodeStanding.ACTIVE, recent(List.of(NodeStanding.values())));
+            case 2 -> new Command.MarkNode(nodeId(), null, MembershipState.ACTIVE);
+            case 3 -> new Command.MarkNode(nodeId(), MembershipState.ACTIVE, recent(List.of(MembershipState.values())));
             case 4 -> new Command.MarkNode(nodeId(), null, null);
             case 5 -> new Command.BeginMove(plan.version(), segment, member, random.nextBoolean() ? nodeId() : "");
             case 6 -> new Command.BeginMove(plan.version(), segment, "", nodeId());
@@ -214,7 +214,7 @@ final class CatalogueWorkload {
             case 10 -> new Command.ChangeNodeAddresses(plan.version(), moved(nodeId()));
             default ->
                 new Command.AdvanceMove(
-                        1 + random.nextInt(4), recent(List.of(SeatMove.Phase.values())), random.nextInt(6) == 0);
+                        1 + random.nextInt(4), recent(List.of(ReplicaMove.Phase.values())), random.nextInt(6) == 0);
         };
     }
 

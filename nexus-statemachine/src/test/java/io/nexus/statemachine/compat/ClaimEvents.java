@@ -2,13 +2,13 @@ package io.nexus.statemachine.compat;
 
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.allocator.SegmentWorkload;
+import io.nexus.statemachine.command.BindingCommand;
 import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Reclaim;
-import io.nexus.statemachine.command.SeatCommand;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Attachment;
@@ -125,8 +125,8 @@ final class ClaimEvents implements EventSource {
                 switch (choose.below(4)) {
                     case 0 -> new Command.Offer(instance, holder, mac, wish, 30, at);
                     case 1 ->
-                        new SeatCommand.TakeSeat(
-                                new SeatCommand.GroupView(9, 0, List.of(instance)),
+                        new BindingCommand.TakeBinding(
+                                new BindingCommand.GroupView(9, 0, List.of(instance)),
                                 choose.of(0, instance),
                                 choose.oneIn(2),
                                 holder,
@@ -159,7 +159,7 @@ final class ClaimEvents implements EventSource {
                 boolean mayReturn = choose.oneIn(2);
                 long returnId =
                         mayReturn ? (1L << 30) + script.lastCommandId() : choose.of(List.of(0L, grant.commandId()));
-                yield new SeatCommand.KeepSeat(
+                yield new BindingCommand.KeepBinding(
                         instance, generation, mayReturn, returnId, choose.oneIn(2), holder, grant.mac(), null, 0, at);
             }
             case 5, 6 ->
@@ -172,7 +172,8 @@ final class ClaimEvents implements EventSource {
         Token token = choose.oneIn(3) ? new Token(SegmentWorkload.SEGMENT, grant.incarnation(), grant.seq()) : null;
         Command call = new ClaimCommand.Call(
                 step, choose.oneIn(5), token, ClaimCommand.Caller.of(0, false, HighestLevels.CLUSTER));
-        boolean needsReceipt = step instanceof Reclaim || step instanceof Command.Renew || step instanceof SeatCommand;
+        boolean needsReceipt =
+                step instanceof Reclaim || step instanceof Command.Renew || step instanceof BindingCommand;
         send(needsReceipt && choose.oneIn(2) ? new DedupCommand.Once(call, 7) : call);
     }
 

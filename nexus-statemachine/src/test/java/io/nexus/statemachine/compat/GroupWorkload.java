@@ -1,6 +1,7 @@
 package io.nexus.statemachine.compat;
 
 import io.nexus.statemachine.allocator.SegmentWorkload;
+import io.nexus.statemachine.command.BindingCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.Envelope;
@@ -8,7 +9,6 @@ import io.nexus.statemachine.command.ImportAllocation;
 import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Outcome;
-import io.nexus.statemachine.command.SeatCommand;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Identity;
@@ -73,8 +73,8 @@ final class GroupWorkload {
                 holder -> once(new Command.Confirm(pool(), holder, null, null, 60)),
                 holder -> new Command.Decline(pool(), holder, null),
                 holder -> new Command.Reserve(1, address(1), Claimant.subscriber(holder.subscriber())),
-                holder -> new SeatCommand.LeaveSeat(pool(), holder, generation),
-                holder -> new SeatCommand.ForgetClaim(GROUP, holder, holding(holder)),
+                holder -> new BindingCommand.WithdrawOffer(pool(), holder, generation),
+                holder -> new BindingCommand.ForgetClaim(GROUP, holder, holding(holder)),
                 holder -> new LearningCommand.Begin(pool(), 1, choose.of(0, 60_000), 0),
                 holder -> new Command.SealPool(pool()),
                 holder -> changeTerms());
@@ -100,7 +100,7 @@ final class GroupWorkload {
     }
 
     private Command take(Identity holder) {
-        Command take = new SeatCommand.TakeSeat(
+        Command take = new BindingCommand.TakeBinding(
                 view(),
                 choose.of(0, 1, 1, 2, REMOTE_POOL),
                 choose.oneIn(3),
@@ -114,7 +114,7 @@ final class GroupWorkload {
     }
 
     private Command keep(Identity holder) {
-        return once(new SeatCommand.KeepSeat(
+        return once(new BindingCommand.KeepBinding(
                 pool(),
                 generation,
                 choose.oneIn(2),
@@ -128,7 +128,7 @@ final class GroupWorkload {
     }
 
     private Command claim(Identity holder) {
-        return once(new SeatCommand.ClaimSeat(
+        return once(new BindingCommand.ClaimBinding(
                 view(),
                 holder,
                 choose.oneIn(3) ? holding(holder) : null,
@@ -136,10 +136,10 @@ final class GroupWorkload {
                 !choose.oneIn(3)));
     }
 
-    private SeatCommand.Holding holding(Identity holder) {
+    private BindingCommand.Holding holding(Identity holder) {
         return choose.oneIn(3)
-                ? new SeatCommand.Holding(1, address(1), 1)
-                : SeatCommand.Holding.of(SegmentWorkload.remote(holder));
+                ? new BindingCommand.Holding(1, address(1), 1)
+                : BindingCommand.Holding.of(SegmentWorkload.remote(holder));
     }
 
     private Command.Allocate allocate(Identity holder) {
@@ -155,8 +155,8 @@ final class GroupWorkload {
         return choose.oneIn(2) ? new DedupCommand.Once(request, 7) : request;
     }
 
-    private SeatCommand.GroupView view() {
-        return new SeatCommand.GroupView(
+    private BindingCommand.GroupView view() {
+        return new BindingCommand.GroupView(
                 GROUP, choose.oneIn(12) ? 0 : 1, choose.oneIn(8) ? List.of(2, REMOTE_POOL) : List.of(1, 2));
     }
 

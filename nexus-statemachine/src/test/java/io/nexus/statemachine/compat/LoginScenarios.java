@@ -16,11 +16,11 @@ import static io.nexus.statemachine.compat.Scenario.POOL;
 import static io.nexus.statemachine.model.FeatureLevel.LEVEL_1;
 
 import io.nexus.statemachine.allocator.SegmentWorkload;
+import io.nexus.statemachine.command.BindingCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Envelope;
 import io.nexus.statemachine.command.ImportAllocation;
 import io.nexus.statemachine.command.ReleaseUnused;
-import io.nexus.statemachine.command.SeatCommand;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Bng;
@@ -223,11 +223,11 @@ final class LoginScenarios {
     /** The pool group's home segment answers a login with the lease that another segment holds. */
     private static void leaseInOtherSegment(Scenario s) {
         RadiusSession session = s.session(MAC);
-        SeatCommand.GroupView group = new SeatCommand.GroupView(9, 0, List.of(POOL));
+        BindingCommand.GroupView group = new BindingCommand.GroupView(9, 0, List.of(POOL));
         s.script()
-                .accept(new SeatCommand.ClaimSeat(
+                .accept(new BindingCommand.ClaimBinding(
                         group, session.holder, null, SegmentWorkload.remote(session.holder), false));
-        session.logIn(new SeatCommand.TakeSeat(
+        session.logIn(new BindingCommand.TakeBinding(
                 group, POOL, false, session.holder, session.mac(), null, null, 180, session.attachment()));
     }
 

@@ -8,9 +8,9 @@ import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Incarnation;
 import io.nexus.statemachine.model.JoinToken;
+import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
-import io.nexus.statemachine.model.NodeStanding;
-import io.nexus.statemachine.model.SeatMove;
+import io.nexus.statemachine.model.ReplicaMove;
 import java.util.List;
 
 /** Makes a newly bootstrapped meta group store each rejection of a change to the membership or the topology. */
@@ -31,7 +31,8 @@ final class MembershipRejections {
 
     private void topology() {
         ClusterPlan plan = script.plan();
-        script.reject(new Command.FoundCluster(new ClusterPlan(1, "c2", plan.nodes(), 2, 42, 2, 150, plan.seats())));
+        script.reject(new Command.FoundCluster(
+                new ClusterPlan(1, "c2", plan.nodes(), 2, 42, 2, 150, plan.votersBySegment())));
         script.reject(new Command.RaiseFeatureLevel(FeatureLevel.LEVEL_1, List.of("n1")));
         script.reject(new Command.ReplaceNode("n8", node("n9")));
         script.reject(new Command.ReplaceNode("n1", node("n2")));
@@ -66,7 +67,7 @@ final class MembershipRejections {
         script.reject(new Command.BeginMove(version(), 2, "n3", "n1"));
         script.accept(new Command.BeginMove(version(), 1, "n2", ""));
         script.reject(new Command.BeginMove(version(), 1, "n3", ""));
-        script.reject(new Command.AdvanceMove(1, SeatMove.Phase.SWITCH, true));
+        script.reject(new Command.AdvanceMove(1, ReplicaMove.Phase.SWITCH, true));
         script.accept(new Command.BeginMove(version(), 2, "n3", "n2"));
         script.reject(new Command.BeginMove(version(), 0, "n3", ""));
     }
@@ -86,20 +87,20 @@ final class MembershipRejections {
         script.reject(new Command.AdmitNode(node("n10"), "t10"));
     }
 
-    /** The texts contain the name of every {@link NodeStanding}. */
+    /** The texts contain the name of every {@link MembershipState}. */
     private void states() {
-        script.reject(new Command.MarkNode("n10", null, NodeStanding.ACTIVE));
-        for (NodeStanding expected : NodeStanding.values()) {
-            if (expected != NodeStanding.ACTIVE) {
-                script.reject(new Command.MarkNode("n3", expected, NodeStanding.LEAVING));
+        script.reject(new Command.MarkNode("n10", null, MembershipState.ACTIVE));
+        for (MembershipState expected : MembershipState.values()) {
+            if (expected != MembershipState.ACTIVE) {
+                script.reject(new Command.MarkNode("n3", expected, MembershipState.LEAVING));
             }
         }
-        script.reject(new Command.MarkNode("n3", null, NodeStanding.JOINING));
-        script.reject(new Command.MarkNode("n4", null, NodeStanding.DRAINING));
+        script.reject(new Command.MarkNode("n3", null, MembershipState.JOINING));
+        script.reject(new Command.MarkNode("n4", null, MembershipState.DRAINING));
         script.reject(new Command.MarkNode("n3", null, null));
-        script.accept(new Command.MarkNode("n1", null, NodeStanding.LEAVING));
-        script.accept(new Command.MarkNode("n2", null, NodeStanding.REMOVED));
-        script.reject(new Command.MarkNode("n3", null, NodeStanding.LEAVING));
+        script.accept(new Command.MarkNode("n1", null, MembershipState.LEAVING));
+        script.accept(new Command.MarkNode("n2", null, MembershipState.REMOVED));
+        script.reject(new Command.MarkNode("n3", null, MembershipState.LEAVING));
     }
 
     private long version() {

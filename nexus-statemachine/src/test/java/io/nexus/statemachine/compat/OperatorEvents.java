@@ -41,7 +41,7 @@ record OperatorEvents(CommandScript script, Choices choose, WorkloadPool pool) i
                 session -> setClockOffset(),
                 session -> pool.expireAll(),
                 session -> script.apply(new Command.Renew(pool.instance(), session.holder, 0)),
-                session -> script.apply(new Command.Foresee(session.allocation(AllocType.SESSION))),
+                session -> script.apply(new Command.DryRun(session.allocation(AllocType.SESSION))),
                 session -> script.apply(
                         choose.oneIn(6)
                                 ? new Command.EndPool(pool.instance())

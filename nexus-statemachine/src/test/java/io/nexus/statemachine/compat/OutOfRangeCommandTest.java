@@ -6,13 +6,13 @@ import io.nexus.crdt.RowChange;
 import io.nexus.statemachine.codec.CommandCodec;
 import io.nexus.statemachine.codec.MalformedBytes;
 import io.nexus.statemachine.command.Batch;
+import io.nexus.statemachine.command.BindingCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.CommandLimits;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.Envelope;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.RestoreCommand;
-import io.nexus.statemachine.command.SeatCommand;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Claimant;
@@ -85,8 +85,8 @@ final class OutOfRangeCommandTest {
     @Test
     void valuesThatStopAnEngineOnlyInSomeStates_areRefused() {
         Attachment tooLong = new Attachment("bng-1", "x".repeat(70_000));
-        Command keep =
-                new SeatCommand.KeepSeat(1, 1, false, 0, false, Identity.of("jane"), new byte[0], null, 60, tooLong);
+        Command keep = new BindingCommand.KeepBinding(
+                1, 1, false, 0, false, Identity.of("jane"), new byte[0], null, 60, tooLong);
         Command replace = new Command.ReplaceNode("n1", new NodeEntry("", "n", "", "", "", ""));
         Command reserve = new Command.Reserve(1, prefix("10.0.0.1/32"), new Claimant(Claimant.Kind.MAC, "no hex"));
         PoolEntry pool = new PoolEntry(PoolSpecs.pool("p", "10.0.0.0/24").withReplicas(1), 1, 65_536);

@@ -82,7 +82,7 @@ final class PrefixWorkload {
                 () -> choose.of(sessions).update(),
                 () -> choose.of(sessions).stop(),
                 () -> script.apply(session().allocation(AllocType.STICKY)),
-                () -> script.apply(new Command.Foresee(session().allocation(AllocType.SESSION))),
+                () -> script.apply(new Command.DryRun(session().allocation(AllocType.SESSION))),
                 () -> script.apply(new Command.Reserve(
                         pool.instance(), prefix(UNIT_LENGTH), Claimant.subscriber("u" + choose.below(24)))));
     }

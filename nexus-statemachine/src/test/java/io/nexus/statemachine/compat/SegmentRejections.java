@@ -4,12 +4,12 @@ import static io.nexus.statemachine.compat.PoolSpecs.pool;
 import static io.nexus.statemachine.compat.PoolSpecs.prefix;
 
 import io.nexus.statemachine.allocator.SegmentWorkload;
+import io.nexus.statemachine.command.BindingCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Reclaim;
 import io.nexus.statemachine.command.RestoreCommand;
-import io.nexus.statemachine.command.SeatCommand;
 import io.nexus.statemachine.command.StaticCommand;
 import io.nexus.statemachine.model.AllocPolicy;
 import io.nexus.statemachine.model.AllocType;
@@ -28,8 +28,8 @@ import java.util.List;
 
 /**
  * Makes a segment store each rejection that it can store. Those are the rejections of the commands that a node wraps in
- * {@code Once}: Renew, Confirm, Reserve, Unreserve, ClaimSeat, KeepSeat, Reclaim and the commands for static addresses.
- * A rejected TakeSeat leaves no receipt.
+ * {@code Once}: Renew, Confirm, Reserve, Unreserve, ClaimBinding, KeepBinding, Reclaim and the commands for static addresses.
+ * A rejected TakeBinding leaves no receipt.
  */
 final class SegmentRejections {
     private static final byte[] NO_MAC = {};
@@ -97,12 +97,12 @@ final class SegmentRejections {
 
     private void bindings() {
         int pool = open(pool("member", "10.5.0.0/24")).instance();
-        SeatCommand.GroupView group = new SeatCommand.GroupView(1, 0, List.of());
+        BindingCommand.GroupView group = new BindingCommand.GroupView(1, 0, List.of());
         // A claim that remembers its command id reports no rejection of the claim itself.
-        script.reject(new SeatCommand.ClaimSeat(group, GHOST, null, allocate(pool, JANE, null), false));
+        script.reject(new BindingCommand.ClaimBinding(group, GHOST, null, allocate(pool, JANE, null), false));
     }
 
-    /** KeepSeat offers a subscriber its held address again, and the segment stores a rejection of that offer. */
+    /** KeepBinding offers a subscriber its held address again, and the segment stores a rejection of that offer. */
     private void returningSubscribers() {
         for (int limit = 1; limit <= 2; limit++) {
             PoolTerms terms = new PoolTerms(AllocPolicy.ROTATE, HoldPolicy.SOFT, 600, 0, 0, 60, limit, 0);
@@ -158,7 +158,7 @@ final class SegmentRejections {
     }
 
     private static Command keep(int pool, Identity holder, int generation, boolean mayReturn, byte[] mac, long ttl) {
-        return new SeatCommand.KeepSeat(
+        return new BindingCommand.KeepBinding(
                 pool, generation, mayReturn, -pool, false, holder, mac, null, ttl, Attachment.NONE);
     }
 

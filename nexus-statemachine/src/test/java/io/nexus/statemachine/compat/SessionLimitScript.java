@@ -153,7 +153,7 @@ final class SessionLimitScript {
                 allocate.apply(4),
                 new Command.SealPool(FULL_POOL));
         script.applyMany(releases.size(), releases::get);
-        script.apply(new Command.Foresee(allocate.apply(0)));
+        script.apply(new Command.DryRun(allocate.apply(0)));
         script.apply(new Command.Reserve(FULL_POOL, PoolSpecs.prefix("10.2.0.5"), Claimant.subscriber("john")));
         script.applyMany(2, i -> allocate.apply(4 + i));
 

@@ -1,11 +1,11 @@
 package io.nexus.statemachine.compat;
 
 import io.nexus.statemachine.allocator.SegmentWorkload;
+import io.nexus.statemachine.command.BindingCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ImportAllocation;
 import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.command.Outcome;
-import io.nexus.statemachine.command.SeatCommand;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AllocType;
@@ -167,7 +167,7 @@ final class SessionWorkload {
     private void logInToGroup(RadiusSession session) {
         script.accept(new Command.OpenPool(
                 new PoolEntry(PoolSpecs.pool("q", "10.0.1.0/29"), OTHER_POOL, SegmentWorkload.SEGMENT)));
-        SeatCommand.GroupView group = new SeatCommand.GroupView(9, 0, List.of(pool.instance(), OTHER_POOL));
+        BindingCommand.GroupView group = new BindingCommand.GroupView(9, 0, List.of(pool.instance(), OTHER_POOL));
         Identity holder = session.holder;
         byte[] mac = session.mac();
         Attachment attachment = session.attachment();
@@ -175,7 +175,7 @@ final class SessionWorkload {
                 switch (choose.below(3)) {
                     case 0 -> new Command.Offer(pool.instance(), holder, mac, null, 30, attachment);
                     case 1 ->
-                        new SeatCommand.KeepSeat(
+                        new BindingCommand.KeepBinding(
                                 pool.instance(),
                                 1,
                                 true,
@@ -187,7 +187,7 @@ final class SessionWorkload {
                                 180,
                                 attachment);
                     default ->
-                        new SeatCommand.TakeSeat(
+                        new BindingCommand.TakeBinding(
                                 group,
                                 choose.of(pool.instance(), pool.instance(), OTHER_POOL, 0, REMOTE_POOL),
                                 false,

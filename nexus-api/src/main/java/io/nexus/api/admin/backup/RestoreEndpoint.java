@@ -28,8 +28,8 @@ import io.nexus.statemachine.codec.IspEntryCodec;
 import io.nexus.statemachine.codec.PoolEntryCodec;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Restoration;
+import io.nexus.statemachine.rows.BindingRow;
 import io.nexus.statemachine.rows.CountersRow;
-import io.nexus.statemachine.rows.SeatRow;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -170,7 +170,7 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
                             : catalogue.restoreBindings(
                                     request.getClaimsOf(),
                                     request.getClaimsList().stream()
-                                            .map(claim -> decodeField("claims", claim, SeatRow::decode)
+                                            .map(claim -> decodeField("claims", claim, BindingRow::decode)
                                                     .claimed())
                                             .toList(),
                                     context());

@@ -13,8 +13,8 @@ import io.nexus.api.peer.v1.NodeInfo;
 import io.nexus.api.v1.PortProbe;
 import io.nexus.api.v1.PortProbe.Port;
 import io.nexus.api.v1.PortProbe.Result;
+import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
-import io.nexus.statemachine.model.NodeStanding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -52,7 +52,7 @@ public final class PeerProber {
         }
         for (NodeEntry node : current.listed()) {
             if (!node.nodeId().equals(selfId)
-                    && current.changes().membershipState(node.nodeId()) != NodeStanding.REMOVED) {
+                    && current.changes().membershipState(node.nodeId()) != MembershipState.REMOVED) {
                 probes.add(probe(Port.PEER, node.peerAddr(), node.nodeId()));
                 probes.add(probe(Port.RAFT, node.raftAddr(), node.nodeId()));
             }

@@ -3,8 +3,8 @@ package io.nexus.api.cluster.placement;
 import io.nexus.api.cluster.ClusterView.State;
 import io.nexus.api.common.Warning;
 import io.nexus.api.common.Warning.Kind;
+import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
-import io.nexus.statemachine.model.NodeStanding;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -93,7 +93,7 @@ public record Degradation(List<Integer> segments, List<Warning> warnings) {
             if (!used.isEmpty()) {
                 warnings.add(singleReplicaWarning(snapshot.node(entry.nodeId()).up(), entry, used));
             } else if (!unservedSingleReplica.isEmpty()
-                    && snapshot.membershipState(entry.nodeId()) != NodeStanding.ACTIVE) {
+                    && snapshot.membershipState(entry.nodeId()) != MembershipState.ACTIVE) {
                 warnings.add(Kind.REPLICA_MISSING.about(
                         entry.nodeId(),
                         "node " + entry.name() + " cannot hand over segments " + unservedSingleReplica
@@ -183,7 +183,7 @@ public record Degradation(List<Integer> segments, List<Warning> warnings) {
         long remainingMillis = target.settings().rebalanceDelay().toMillis() - node.unreachableMillis();
         boolean hasSpareNode = snapshot.plan().nodes().stream()
                         .map(NodeEntry::nodeId)
-                        .filter(id -> snapshot.membershipState(id).keepsSeats()
+                        .filter(id -> snapshot.membershipState(id).keepsReplicas()
                                 && snapshot.node(id).up())
                         .count()
                 >= target.settings().replicationFactor();

@@ -1,10 +1,10 @@
 package io.nexus.api.cluster.placement;
 
 import io.nexus.statemachine.command.Command.BeginMove;
+import io.nexus.statemachine.command.Command.MembershipCommand;
 import io.nexus.statemachine.command.Command.PreferOwner;
-import io.nexus.statemachine.command.Command.RosterCommand;
 import io.nexus.statemachine.model.ClusterChanges;
-import io.nexus.statemachine.model.NodeStanding;
+import io.nexus.statemachine.model.MembershipState;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -34,7 +34,7 @@ final class MoveSelector {
      * Returns the command that begins the next move or changes a preferred leader; empty if none is needed or allowed
      * now.
      */
-    Optional<RosterCommand> choose(PlacementSnapshot snapshot) {
+    Optional<MembershipCommand> choose(PlacementSnapshot snapshot) {
         List<List<String>> target = targetPlacement.of(snapshot);
         long version = snapshot.plan().version();
         if (snapshot.changes().moves().size() >= ClusterChanges.MOVES_MAX) {
@@ -44,7 +44,7 @@ final class MoveSelector {
                 .filter(segment -> snapshot.changes().moveOf(segment) == null)
                 .allMatch(segment ->
                         snapshot.assignedNodes(segment).stream().allMatch(node -> snapshot.serves(node, segment)));
-        Optional<RosterCommand> move = snapshot.segments()
+        Optional<MembershipCommand> move = snapshot.segments()
                 .filter(segment -> snapshot.changes().moveOf(segment) == null)
                 .filter(segment -> snapshot.membersOf(segment) != null) // a move needs a leader
                 .mapToObj(segment -> candidate(snapshot, segment, target.get(segment)))
@@ -84,17 +84,17 @@ final class MoveSelector {
      */
     private static boolean isNodeJoining(PlacementSnapshot snapshot) {
         return snapshot.nodes().entrySet().stream()
-                .anyMatch(node -> snapshot.membershipState(node.getKey()) == NodeStanding.JOINING
+                .anyMatch(node -> snapshot.membershipState(node.getKey()) == MembershipState.JOINING
                         && node.getValue().up());
     }
 
     private boolean isLost(PlacementSnapshot snapshot, String node) {
-        return snapshot.membershipState(node) == NodeStanding.REMOVED
+        return snapshot.membershipState(node) == MembershipState.REMOVED
                 || targetPlacement.isUnreachableTooLong(snapshot, node);
     }
 
     /** Once no move is left to start, returns the command that corrects one segment's preferred leader. */
-    private static Optional<RosterCommand> preferredLeaderChange(
+    private static Optional<MembershipCommand> preferredLeaderChange(
             PlacementSnapshot snapshot, List<List<String>> target) {
         return snapshot.segments()
                 .filter(segment -> !target.get(segment)
@@ -102,7 +102,7 @@ final class MoveSelector {
                         .equals(snapshot.assignedNodes(segment).get(0)))
                 .filter(segment -> snapshot.assignedNodes(segment)
                         .contains(target.get(segment).get(0)))
-                .mapToObj(segment -> (RosterCommand) new PreferOwner(
+                .mapToObj(segment -> (MembershipCommand) new PreferOwner(
                         snapshot.plan().version(), segment, target.get(segment).get(0)))
                 .findFirst();
     }

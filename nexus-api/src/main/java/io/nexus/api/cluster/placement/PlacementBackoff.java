@@ -1,8 +1,8 @@
 package io.nexus.api.cluster.placement;
 
 import io.nexus.statemachine.model.ClusterChanges;
-import io.nexus.statemachine.model.SeatMove;
-import io.nexus.statemachine.model.SeatMove.Phase;
+import io.nexus.statemachine.model.ReplicaMove;
+import io.nexus.statemachine.model.ReplicaMove.Phase;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -60,7 +60,7 @@ final class PlacementBackoff {
                     Set<String> group = members.get(move.segment());
                     return group != null && group.contains(move.to()) == added;
                 })
-                .map(SeatMove::to)
+                .map(ReplicaMove::to)
                 .collect(Collectors.toSet());
     }
 }

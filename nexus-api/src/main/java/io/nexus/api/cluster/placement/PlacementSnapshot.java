@@ -3,8 +3,8 @@ package io.nexus.api.cluster.placement;
 import io.nexus.api.cluster.ClusterView.State;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
-import io.nexus.statemachine.model.NodeStanding;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -48,7 +48,7 @@ record PlacementSnapshot(
         return nodes.getOrDefault(nodeId, NodeView.UNKNOWN);
     }
 
-    NodeStanding membershipState(String nodeId) {
+    MembershipState membershipState(String nodeId) {
         return changes.membershipState(nodeId);
     }
 
@@ -72,7 +72,7 @@ record PlacementSnapshot(
      */
     boolean canHost(String nodeId, int segment) {
         NodeView view = node(nodeId);
-        return membershipState(nodeId) == NodeStanding.ACTIVE
+        return membershipState(nodeId) == MembershipState.ACTIVE
                 && !excluded.contains(nodeId)
                 && view.up()
                 && view.hasReplica(segment)

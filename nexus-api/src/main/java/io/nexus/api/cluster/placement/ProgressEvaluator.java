@@ -2,10 +2,10 @@ package io.nexus.api.cluster.placement;
 
 import io.nexus.statemachine.command.Command.AdvanceMove;
 import io.nexus.statemachine.command.Command.MarkNode;
-import io.nexus.statemachine.command.Command.RosterCommand;
+import io.nexus.statemachine.command.Command.MembershipCommand;
+import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
-import io.nexus.statemachine.model.NodeStanding;
-import io.nexus.statemachine.model.SeatMove;
+import io.nexus.statemachine.model.ReplicaMove;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -29,16 +29,16 @@ final class ProgressEvaluator {
     }
 
     /** Returns the command that records the next finished step; empty if there is none. */
-    Optional<RosterCommand> next(PlacementSnapshot snapshot) {
-        Stream<@Nullable RosterCommand> moves =
+    Optional<MembershipCommand> next(PlacementSnapshot snapshot) {
+        Stream<@Nullable MembershipCommand> moves =
                 snapshot.changes().moves().stream().map(move -> advance(snapshot, move));
-        Stream<@Nullable RosterCommand> nodes =
+        Stream<@Nullable MembershipCommand> nodes =
                 snapshot.plan().nodes().stream().map(NodeEntry::nodeId).map(node -> membershipChange(snapshot, node));
         return Stream.concat(moves, nodes).flatMap(Stream::ofNullable).findFirst();
     }
 
-    private @Nullable RosterCommand advance(PlacementSnapshot snapshot, SeatMove move) {
-        boolean abandon = move.phase() == SeatMove.Phase.PREPARE
+    private @Nullable MembershipCommand advance(PlacementSnapshot snapshot, ReplicaMove move) {
+        boolean abandon = move.phase() == ReplicaMove.Phase.PREPARE
                 ? isDestinationUnfit(snapshot, move)
                 : isUnchanged(snapshot, move)
                         && (isDestinationLost(snapshot, move) || isDestinationExcluded(snapshot, move));
@@ -56,12 +56,12 @@ final class ProgressEvaluator {
         return phaseFinished ? new AdvanceMove(move.id(), move.phase(), false) : null;
     }
 
-    private static boolean isDestinationUnfit(PlacementSnapshot snapshot, SeatMove move) {
-        return snapshot.membershipState(move.to()) != NodeStanding.ACTIVE
+    private static boolean isDestinationUnfit(PlacementSnapshot snapshot, ReplicaMove move) {
+        return snapshot.membershipState(move.to()) != MembershipState.ACTIVE
                 || snapshot.node(move.to()).unreachableMillis() > PREPARE_UNREACHABLE_MILLIS;
     }
 
-    private static boolean isSwitched(PlacementSnapshot snapshot, SeatMove move) {
+    private static boolean isSwitched(PlacementSnapshot snapshot, ReplicaMove move) {
         Set<String> members = snapshot.membersOf(move.segment());
         return members != null
                 && members.equals(Set.copyOf(snapshot.assignedNodes(move.segment())))
@@ -72,21 +72,21 @@ final class ProgressEvaluator {
      * Returns whether the destination is lost. The move must then end, so that the replica can be assigned to another
      * node.
      */
-    private boolean isDestinationLost(PlacementSnapshot snapshot, SeatMove move) {
+    private boolean isDestinationLost(PlacementSnapshot snapshot, ReplicaMove move) {
         return !move.shrinks()
-                && (snapshot.membershipState(move.to()) == NodeStanding.REMOVED
+                && (snapshot.membershipState(move.to()) == MembershipState.REMOVED
                         || targetPlacement.isUnreachableTooLong(snapshot, move.to()));
     }
 
     /** Returns whether the destination is no longer active, or is excluded because no Raft group could add it. */
-    private static boolean isDestinationExcluded(PlacementSnapshot snapshot, SeatMove move) {
+    private static boolean isDestinationExcluded(PlacementSnapshot snapshot, ReplicaMove move) {
         return !move.shrinks()
-                && (snapshot.membershipState(move.to()) != NodeStanding.ACTIVE
+                && (snapshot.membershipState(move.to()) != MembershipState.ACTIVE
                         || snapshot.excluded().contains(move.to()));
     }
 
     /** Returns whether the Raft configuration still lacks the destination and still contains the source. */
-    private static boolean isUnchanged(PlacementSnapshot snapshot, SeatMove move) {
+    private static boolean isUnchanged(PlacementSnapshot snapshot, ReplicaMove move) {
         Set<String> members = snapshot.membersOf(move.segment());
         return members != null
                 && !members.contains(move.to())
@@ -94,15 +94,15 @@ final class ProgressEvaluator {
     }
 
     /** An unreachable source is not waited for: it removes its replica when it returns. */
-    private static boolean isSourceRetired(PlacementSnapshot snapshot, SeatMove move) {
+    private static boolean isSourceRetired(PlacementSnapshot snapshot, ReplicaMove move) {
         PlacementSnapshot.NodeView from = snapshot.node(move.from());
         return !from.up() || !from.hosted().contains(move.segment());
     }
 
-    private static @Nullable RosterCommand membershipChange(PlacementSnapshot snapshot, String node) {
-        NodeStanding state = snapshot.membershipState(node);
-        if (state == NodeStanding.JOINING && isCaughtUp(snapshot, node)) {
-            return new MarkNode(node, state, NodeStanding.ACTIVE);
+    private static @Nullable MembershipCommand membershipChange(PlacementSnapshot snapshot, String node) {
+        MembershipState state = snapshot.membershipState(node);
+        if (state == MembershipState.JOINING && isCaughtUp(snapshot, node)) {
+            return new MarkNode(node, state, MembershipState.ACTIVE);
         }
         return state.departs() && hasDeparted(snapshot, node) ? new MarkNode(node, state, null) : null;
     }
@@ -130,7 +130,7 @@ final class ProgressEvaluator {
             return snapshot.assignedNodes(segment).contains(node) || members.contains(node);
         });
         boolean moves = snapshot.changes().moves().stream().anyMatch(move -> move.concerns(node));
-        boolean stillHostsGroups = snapshot.membershipState(node) == NodeStanding.LEAVING
+        boolean stillHostsGroups = snapshot.membershipState(node) == MembershipState.LEAVING
                 && snapshot.node(node).up()
                 && !snapshot.node(node).hosted().isEmpty();
         return !hasReplicas && !moves && !stillHostsGroups;

@@ -10,10 +10,10 @@ import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.statemachine.command.Command.AdvanceMove;
-import io.nexus.statemachine.command.Command.RosterCommand;
+import io.nexus.statemachine.command.Command.MembershipCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.ClusterChanges;
-import io.nexus.statemachine.model.SeatMove;
+import io.nexus.statemachine.model.ReplicaMove;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -120,12 +120,12 @@ public final class Rebalancer implements AutoCloseable {
                 || !snapshot.plan().names(dependencies.self.selfId())) {
             return;
         }
-        Optional<RosterCommand> next = progress.next(snapshot);
+        Optional<MembershipCommand> next = progress.next(snapshot);
         next = next.isPresent() ? next : moveSelector.choose(snapshot);
         next.ifPresent(command -> propose(snapshot.changes(), command));
     }
 
-    private void propose(ClusterChanges before, RosterCommand command) {
+    private void propose(ClusterChanges before, MembershipCommand command) {
         commandInFlight = true;
         LOG.atInfo().addKeyValue("what", command).log("Proposing a placement command");
         CompletableFuture<CommandResult> submitted = dependencies.router.submit(
@@ -145,9 +145,9 @@ public final class Rebalancer implements AutoCloseable {
         });
     }
 
-    private void countEndedMove(ClusterChanges before, RosterCommand command) {
+    private void countEndedMove(ClusterChanges before, MembershipCommand command) {
         if (command instanceof AdvanceMove advance) {
-            SeatMove move = before.move(advance.moveId());
+            ReplicaMove move = before.move(advance.moveId());
             boolean last = advance.giveUp() || (move != null && move.isLast());
             if (last) {
                 metrics.ended(!advance.giveUp());

@@ -22,8 +22,8 @@ import io.nexus.api.raft.RaftGroupView.GroupState;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.ClusterPlan;
-import io.nexus.statemachine.model.NodeStanding;
-import io.nexus.statemachine.model.SeatMove;
+import io.nexus.statemachine.model.MembershipState;
+import io.nexus.statemachine.model.ReplicaMove;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -179,7 +179,8 @@ public final class ReplicaReconciler {
     public @Nullable String removal() {
         TopologyTracker.Snapshot snapshot = topology.snapshot();
         ClusterPlan plan = snapshot.plan();
-        return !plan.names(self.selfId()) || snapshot.changes().membershipState(self.selfId()) == NodeStanding.REMOVED
+        return !plan.names(self.selfId())
+                        || snapshot.changes().membershipState(self.selfId()) == MembershipState.REMOVED
                 ? notAMemberProblem("topology version " + plan.version())
                 : removalReportedByPeers(plan);
     }
@@ -371,7 +372,7 @@ public final class ReplicaReconciler {
     private Set<Integer> incomingSegments(TopologyTracker.Snapshot snapshot) {
         return snapshot.changes().moves().stream()
                 .filter(move -> move.to().equals(self.selfId()))
-                .map(SeatMove::segment)
+                .map(ReplicaMove::segment)
                 .filter(segment -> !snapshot.plan().voters(segment).contains(self.selfId()))
                 .collect(Collectors.toSet());
     }

@@ -1,7 +1,7 @@
 package io.nexus.api.cluster.placement;
 
+import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
-import io.nexus.statemachine.model.NodeStanding;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -35,7 +35,7 @@ final class SingleReplicaTargets {
         List<String> assigned = snapshot.assignedNodes(segment);
         boolean stays = assigned.stream()
                 .allMatch(node ->
-                        snapshot.membershipState(node) == NodeStanding.ACTIVE || !snapshot.serves(node, segment));
+                        snapshot.membershipState(node) == MembershipState.ACTIVE || !snapshot.serves(node, segment));
         if (stays) {
             return assigned;
         }

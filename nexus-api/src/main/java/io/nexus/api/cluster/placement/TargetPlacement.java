@@ -39,13 +39,13 @@ final class TargetPlacement {
     }
 
     /**
-     * Returns the target in the form of {@link ClusterPlan#seats}, or the current assignments if no node is eligible.
+     * Returns the target in the form of {@link ClusterPlan#votersBySegment}, or the current assignments if no node is eligible.
      */
     List<List<String>> of(PlacementSnapshot snapshot) {
         ClusterPlan plan = snapshot.plan();
         List<String> staying = plan.nodes().stream()
                 .map(NodeEntry::nodeId)
-                .filter(node -> snapshot.membershipState(node).keepsSeats())
+                .filter(node -> snapshot.membershipState(node).keepsReplicas())
                 .toList();
         if (staying.isEmpty()) {
             return plan.votersBySegment();

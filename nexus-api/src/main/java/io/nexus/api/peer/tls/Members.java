@@ -2,8 +2,8 @@ package io.nexus.api.peer.tls;
 
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
-import io.nexus.statemachine.model.NodeStanding;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -41,12 +41,12 @@ public record Members(@Nullable ClusterPlan plan, ClusterChanges changes) {
         if (problem != null) {
             return problem;
         }
-        return changes.membershipState(nodeId) == NodeStanding.REMOVED ? "node " + node.name() + REMOVED : null;
+        return changes.membershipState(nodeId) == MembershipState.REMOVED ? "node " + node.name() + REMOVED : null;
     }
 
     /** Returns whether the topology lists the node, and not as removed. */
     public boolean contains(String nodeId) {
-        return byId(nodeId).isPresent() && changes.membershipState(nodeId) != NodeStanding.REMOVED;
+        return byId(nodeId).isPresent() && changes.membershipState(nodeId) != MembershipState.REMOVED;
     }
 
     public boolean anyIdentifiedBy(NodeCertificate certificate) {

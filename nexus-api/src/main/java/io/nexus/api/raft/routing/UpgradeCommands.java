@@ -28,7 +28,7 @@ public final class UpgradeCommands {
     }
 
     private static boolean changesMembership(Command command) {
-        return command instanceof Command.RosterCommand
+        return command instanceof Command.MembershipCommand
                 || command instanceof Command.FoundCluster
                 || command instanceof Command.ReplaceNode;
     }

@@ -5,8 +5,8 @@ import io.nexus.api.cluster.PeerReport;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.model.Credential;
+import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
-import io.nexus.statemachine.model.NodeStanding;
 import io.nexus.statemachine.storage.NodeStore;
 import java.time.Duration;
 import java.util.List;
@@ -82,7 +82,7 @@ public final class ReplicationConfirmation {
 
     private CompletableFuture<List<String>> poll(Token write, long untilNanos, boolean awaitsDownNodes) {
         List<NodeEntry> behind = cluster.plan().nodes().stream()
-                .filter(node -> cluster.changes().membershipState(node.nodeId()) != NodeStanding.REMOVED)
+                .filter(node -> cluster.changes().membershipState(node.nodeId()) != MembershipState.REMOVED)
                 .filter(node -> !hasApplied(node.nodeId(), write))
                 .toList();
         boolean mayConfirm = behind.stream()

@@ -6,8 +6,8 @@ import io.nexus.api.common.Remedy;
 import io.nexus.api.common.Warning;
 import io.nexus.api.service.alert.AlertKind.Severity;
 import io.nexus.api.v1.Alert;
+import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
-import io.nexus.statemachine.model.NodeStanding;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -61,7 +61,7 @@ public record NodeAlerts(ClusterView cluster, Supplier<List<Warning>> warnings, 
         return cluster.plan().nodes().stream()
                 .map(NodeEntry::nodeId)
                 .filter(id -> cluster.liveness(id).state() == state
-                        && cluster.changes().membershipState(id) != NodeStanding.REMOVED);
+                        && cluster.changes().membershipState(id) != MembershipState.REMOVED);
     }
 
     Alert down(String node) {

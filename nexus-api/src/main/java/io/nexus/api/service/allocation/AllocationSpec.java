@@ -6,12 +6,12 @@ import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.pool.SplitFence;
 import io.nexus.api.v1.AllocateRequest;
+import io.nexus.statemachine.command.BindingCommand.GroupView;
+import io.nexus.statemachine.command.BindingCommand.KeepBinding;
+import io.nexus.statemachine.command.BindingCommand.TakeBinding;
 import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ImportAllocation;
-import io.nexus.statemachine.command.SeatCommand.GroupView;
-import io.nexus.statemachine.command.SeatCommand.KeepSeat;
-import io.nexus.statemachine.command.SeatCommand.TakeSeat;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
@@ -151,15 +151,15 @@ record AllocationSpec(
                 pool.instance(), holder, mac, requested(pool), PROVISIONAL_OFFER_SECONDS, attachment));
     }
 
-    /** Builds the command that confirms and extends a claimed allocation; see {@link KeepSeat}. */
+    /** Builds the command that confirms and extends a claimed allocation; see {@link KeepBinding}. */
     Command confirmClaim(PoolEntry pool, int generation, boolean mayReturn, long returnId) {
-        return wrapped(new KeepSeat(
+        return wrapped(new KeepBinding(
                 pool.instance(), generation, mayReturn, returnId, isOffer, holder, mac, type, ttlSeconds, attachment));
     }
 
     private Command homeCommand(GroupView group, int target, PoolEntry pool) {
         return wrapped(
-                new TakeSeat(group, target, isOffer, holder, mac, requested(pool), type, ttlSeconds, attachment));
+                new TakeBinding(group, target, isOffer, holder, mac, requested(pool), type, ttlSeconds, attachment));
     }
 
     private @Nullable Prefix requested(PoolEntry pool) {

@@ -10,15 +10,15 @@ import io.nexus.api.service.read.PositionWaiters;
 import io.nexus.crdt.Branches.Coverage;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.Token;
-import io.nexus.statemachine.command.SeatCommand.ForgetClaim;
-import io.nexus.statemachine.command.SeatCommand.Holding;
+import io.nexus.statemachine.command.BindingCommand.ForgetClaim;
+import io.nexus.statemachine.command.BindingCommand.Holding;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.BindingKeys;
+import io.nexus.statemachine.rows.BindingRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.RowKeys;
-import io.nexus.statemachine.rows.SeatKeys;
-import io.nexus.statemachine.rows.SeatRow;
 import io.nexus.statemachine.rows.UnitRow;
 import io.nexus.statemachine.storage.NodeStore;
 import io.nexus.statemachine.storage.SegmentStore;
@@ -50,7 +50,7 @@ public final class BindingSweeper implements AutoCloseable {
     static final long RETENTION_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private static final int TRACKED_CLAIMS_MAX = 100_000;
-    private static final byte[] CLAIMS_PREFIX = RowKeys.allOf(RowKeys.SEAT);
+    private static final byte[] CLAIMS_PREFIX = RowKeys.allOf(RowKeys.GROUP_BINDING);
 
     private final NodeStore store;
     private final StorePoolDirectory directory;
@@ -110,8 +110,8 @@ public final class BindingSweeper implements AutoCloseable {
         byte[][] lastKey = {CLAIMS_PREFIX};
         int[] scanned = {0};
         store.segment(segment).scan(CLAIMS_PREFIX, cursors.getOrDefault(segment, CLAIMS_PREFIX), (key, value) -> {
-            if (SeatKeys.isSeat(key)) {
-                deleteIfObsolete(segment, key, SeatRow.decode(value).claimed(), nowNanos);
+            if (BindingKeys.isBinding(key)) {
+                deleteIfObsolete(segment, key, BindingRow.decode(value).claimed(), nowNanos);
             }
             lastKey[0] = key.clone();
             return ++scanned[0] < ROWS_PER_SLICE;
@@ -121,7 +121,7 @@ public final class BindingSweeper implements AutoCloseable {
 
     private void deleteIfObsolete(int segment, byte[] key, Allocation claimed, long nowNanos) {
         ByteBuffer claimKey = ByteBuffer.wrap(key.clone());
-        int group = SeatKeys.group(key);
+        int group = BindingKeys.group(key);
         if (!directory.catalogueDirectory().isGroupDeleted(group)) {
             if (!hasEnded(claimed)) {
                 obsoleteSinceNanos.remove(claimKey);

@@ -9,7 +9,7 @@ import io.nexus.api.service.lookup.SubscriberResolver;
 import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.api.v1.ExplainRequest;
 import io.nexus.statemachine.command.Command;
-import io.nexus.statemachine.command.Outcome.Foreseen;
+import io.nexus.statemachine.command.Outcome.Predicted;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
@@ -74,13 +74,13 @@ public final class DryRunService {
                 .submit(
                         poolId,
                         context.ids().next(),
-                        pool -> new Command.Foresee(new Command.Allocate(
+                        pool -> new Command.DryRun(new Command.Allocate(
                                 pool.instance(), holder, mac, RequestValidator.requested(ip, pool.spec()), null, 0)),
                         context);
         return Futures.either(
                 submitted,
                 result -> CompletableFuture.completedFuture(
-                        new DryRunResult(poolId, (Foreseen) result.rawOutcome(), null)),
+                        new DryRunResult(poolId, (Predicted) result.rawOutcome(), null)),
                 problem -> rejected(poolId, problem));
     }
 

@@ -131,13 +131,13 @@ public final class LineLeaseService {
 
     /** True if the pool's leader would give the subscriber a reserved address. */
     public CompletableFuture<Boolean> hasReservation(String subscriber, String poolId, CallContext context) {
-        Function<PoolEntry, Command> dryRun = pool -> new Command.Foresee(
+        Function<PoolEntry, Command> dryRun = pool -> new Command.DryRun(
                 new Command.Allocate(pool.instance(), Identity.of(subscriber), new byte[0], null, null, 0));
         return access.commands()
                 .submit(poolId, context.ids().next(), dryRun, context)
                 .handle((result, thrown) -> result != null
-                        && result.rawOutcome() instanceof Outcome.Foreseen foreseen
-                        && foreseen.prospect() == Prospect.RESERVED);
+                        && result.rawOutcome() instanceof Outcome.Predicted predicted
+                        && predicted.prospect() == Prospect.RESERVED);
     }
 
     /** Allocates under the first of the identities that the leader accepts for the login's line. */

@@ -9,11 +9,11 @@ import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.crdt.Token;
+import io.nexus.statemachine.command.BindingCommand.ClaimBinding;
+import io.nexus.statemachine.command.BindingCommand.GroupView;
+import io.nexus.statemachine.command.BindingCommand.Holding;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
-import io.nexus.statemachine.command.SeatCommand.ClaimSeat;
-import io.nexus.statemachine.command.SeatCommand.GroupView;
-import io.nexus.statemachine.command.SeatCommand.Holding;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.Identity;
@@ -142,13 +142,13 @@ public record PoolGroupAccess(PoolCommands commands, CommandRouter router, PoolG
     /** Reads the binding from the home segment. */
     CompletableFuture<BindingResult> readBinding(ResolvedGroup group, Identity holder, CallContext context) {
         return submitToHome(
-                group, context.ids().next(), new ClaimSeat(group.view(), holder, null, null, false), context);
+                group, context.ids().next(), new ClaimBinding(group.view(), holder, null, null, false), context);
     }
 
     /** Reads the binding from the home segment, which gives the same response to every retry of the command id. */
     CompletableFuture<BindingResult> readBindingOnce(
             ResolvedGroup group, Identity holder, long commandId, Idempotency idempotency, CallContext context) {
-        Command read = idempotency.once(new ClaimSeat(group.view(), holder, null, null, true));
+        Command read = idempotency.once(new ClaimBinding(group.view(), holder, null, null, true));
         return submitToHome(group, commandId, read, context);
     }
 
@@ -163,7 +163,7 @@ public record PoolGroupAccess(PoolCommands commands, CommandRouter router, PoolG
             @Nullable Allocation next,
             CallContext context) {
         return submitToHome(
-                group, context.ids().next(), new ClaimSeat(group.view(), holder, expected, next, false), context);
+                group, context.ids().next(), new ClaimBinding(group.view(), holder, expected, next, false), context);
     }
 
     /** True if the allocation is the bound lease, whose generation may have risen since by a move between BNGs. */

@@ -11,10 +11,10 @@ import io.nexus.api.service.allocation.PoolGroupAccess.ResolvedGroup;
 import io.nexus.api.service.directory.PoolDirectory.PoolUsage;
 import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.pool.PoolCommands;
+import io.nexus.statemachine.command.BindingCommand;
+import io.nexus.statemachine.command.BindingCommand.WithdrawOffer;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.LastResort;
-import io.nexus.statemachine.command.SeatCommand;
-import io.nexus.statemachine.command.SeatCommand.LeaveSeat;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.GroupEntry;
@@ -43,9 +43,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>The local replica suggests where the holder may already have an allocation. It is only a hint.
- *   <li>In a pool of the home segment, one {@code TakeSeat} command returns the existing binding or allocates.
+ *   <li>In a pool of the home segment, one {@code TakeBinding} command returns the existing binding or allocates.
  *   <li>In any other pool, the allocator obtains a short-lived offer, claims it in the home segment with a
- *       compare-and-set, and confirms it with {@code KeepSeat}. It withdraws an offer whose claim lost.
+ *       compare-and-set, and confirms it with {@code KeepBinding}. It withdraws an offer whose claim lost.
  * </ol>
  *
  * <p>Only a claimed lease is ever confirmed, and a claim is replaced only after its allocation has ended or its
@@ -76,7 +76,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>A request with a request id <em>pins</em> its allocation, so that a late retry cannot extend or move a later one. It
- * sends {@code KeepSeat} only for an allocation that the home segment has named under the same command id, and each segment
+ * sends {@code KeepBinding} only for an allocation that the home segment has named under the same command id, and each segment
  * stores its response as a <em>receipt</em>. If that allocation has ended, the allocator continues under the next id
  * ({@link CommandIds#after}). A retry follows the same ids to the first response.
  */
@@ -124,7 +124,7 @@ final class PoolGroupAllocator {
     private final boolean isPinning;
     private long commandId;
     /** The allocation in another segment that the home segment has named under the current command id. */
-    private SeatCommand.@Nullable Holding pinned;
+    private BindingCommand.@Nullable Holding pinned;
 
     private PoolGroupAllocator(
             PoolGroupAccess access, ResolvedGroup group, AllocationSpec spec, long commandId, CallContext context) {
@@ -283,7 +283,8 @@ final class PoolGroupAllocator {
                             || !TargetPins.maySkip(spec.idempotency(), problem)) {
                         return restartIfGroupChanged(problem);
                     }
-                    pinned = SeatCommand.Holding.of(claimed); // a known claim can be confirmed without the home segment
+                    pinned = BindingCommand.Holding.of(
+                            claimed); // a known claim can be confirmed without the home segment
                     return confirmClaim(claimed);
                 });
     }
@@ -310,7 +311,7 @@ final class PoolGroupAllocator {
         }
         for (Allocation held : hints.allocations()) {
             if (group.pool(held.instance()) != null) {
-                return claim(claimed == null ? null : SeatCommand.Holding.of(claimed), held);
+                return claim(claimed == null ? null : BindingCommand.Holding.of(claimed), held);
             }
         }
         if (!triedHolds) {
@@ -356,7 +357,7 @@ final class PoolGroupAllocator {
      */
     private CompletableFuture<Granted> confirmClaim(Allocation binding) {
         PoolEntry pool = group.pool(binding.instance());
-        if (isPinning && !SeatCommand.Holding.of(binding).equals(pinned)) {
+        if (isPinning && !BindingCommand.Holding.of(binding).equals(pinned)) {
             return checkHome(pools.get(0), () -> tryPool(0));
         }
         if (pool == null) {
@@ -408,12 +409,12 @@ final class PoolGroupAllocator {
         boolean hasMoved = (spec.makesClaim() || result.isReplay())
                 && result.accepted().count() == 0
                 && PoolGroupAccess.isBound(binding, current);
-        if (!hasMoved && !SeatCommand.Holding.of(current).equals(SeatCommand.Holding.of(binding))) {
+        if (!hasMoved && !BindingCommand.Holding.of(current).equals(BindingCommand.Holding.of(binding))) {
             unpin();
             Allocation offered = recordCreated(result);
             return result.isReplay()
                     ? checkHome(pools.get(0), () -> tryPool(0))
-                    : claim(SeatCommand.Holding.of(binding), offered);
+                    : claim(BindingCommand.Holding.of(binding), offered);
         }
         Prefix requested = spec.acceptsAnyAddress() ? null : RequestValidator.address(spec.ip());
         if (requested != null && !current.prefix().contains(requested)) {
@@ -433,7 +434,7 @@ final class PoolGroupAllocator {
     private CompletableFuture<Granted> removeClaim(Allocation binding) {
         unpin();
         return Futures.either(
-                access.claim(group, spec.holder(), SeatCommand.Holding.of(binding), null, context),
+                access.claim(group, spec.holder(), BindingCommand.Holding.of(binding), null, context),
                 response -> response.binding().isPresent()
                         ? useBinding(response.binding().get())
                         : tryPool(0),
@@ -441,7 +442,7 @@ final class PoolGroupAllocator {
     }
 
     /** Claims an allocation in the home segment, and then confirms whichever allocation is the binding. */
-    private CompletableFuture<Granted> claim(SeatCommand.@Nullable Holding expected, Allocation offered) {
+    private CompletableFuture<Granted> claim(BindingCommand.@Nullable Holding expected, Allocation offered) {
         return Futures.either(
                 access.claim(group, spec.holder(), expected, offered, context),
                 response -> {
@@ -465,7 +466,7 @@ final class PoolGroupAllocator {
                         .submit(
                                 pool.segment(),
                                 context.ids().next(),
-                                new LeaveSeat(pool.instance(), spec.holder(), offered.generation()),
+                                new WithdrawOffer(pool.instance(), spec.holder(), offered.generation()),
                                 context)
                         .handle((result, thrown) -> thrown == null);
     }
@@ -545,7 +546,7 @@ final class PoolGroupAllocator {
                 || (reservedPool != null && TRY_NEXT_POOL.contains(problem.reason()));
     }
 
-    /** Continues with the home segment's response to a {@code TakeSeat}. */
+    /** Continues with the home segment's response to a {@code TakeBinding}. */
     private CompletableFuture<Granted> onBinding(PoolGroupAccess.BindingResult response) {
         Allocation binding = response.binding().orElseThrow();
         boolean isMember = group.pool(binding.instance()) != null;
@@ -562,7 +563,7 @@ final class PoolGroupAllocator {
     }
 
     private CompletableFuture<Granted> accept(Allocation binding) {
-        pinned = SeatCommand.Holding.of(binding);
+        pinned = BindingCommand.Holding.of(binding);
         return useBinding(binding);
     }
 

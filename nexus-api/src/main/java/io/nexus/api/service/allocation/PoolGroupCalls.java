@@ -9,9 +9,9 @@ import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.PoolGroupAccess.ResolvedGroup;
 import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.pool.PoolCommands;
+import io.nexus.statemachine.command.BindingCommand.KeepBinding;
 import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
-import io.nexus.statemachine.command.SeatCommand.KeepSeat;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.Identity;
@@ -46,7 +46,7 @@ final class PoolGroupCalls {
         Command of(PoolEntry pool, Allocation binding, boolean isHome);
     }
 
-    /** Confirms or renews the bound allocation. Outside the home segment, only {@link KeepSeat} may confirm it. */
+    /** Confirms or renews the bound allocation. Outside the home segment, only {@link KeepBinding} may confirm it. */
     CompletableFuture<PoolCommands.Result> renew(
             GroupEntry group, Identity holder, RenewalSpec spec, long commandId, CallContext context) {
         CommandFactory factory = (pool, binding, isHome) -> {
@@ -54,7 +54,7 @@ final class PoolGroupCalls {
             if (isHome || !spec.isConfirm()) {
                 return spec.command(pool, holder, binding.generation());
             }
-            Command keep = new KeepSeat(
+            Command keep = new KeepBinding(
                     pool.instance(),
                     binding.generation(),
                     false,

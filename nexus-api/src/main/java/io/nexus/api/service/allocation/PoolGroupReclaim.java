@@ -7,7 +7,7 @@ import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.pool.PoolCommands;
-import io.nexus.statemachine.command.SeatCommand;
+import io.nexus.statemachine.command.BindingCommand;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.GroupEntry;
@@ -127,8 +127,8 @@ record PoolGroupReclaim(
         }
         CallContext step = context.withDeadline(TargetPins.deadline(Idempotency.NONE, context.deadlineNanos()));
         return Futures.guarded(() -> access.resolve(in.group(), step))
-                .thenCompose(group ->
-                        access.claim(group, holder, bound == null ? null : SeatCommand.Holding.of(bound), lease, step))
+                .thenCompose(group -> access.claim(
+                        group, holder, bound == null ? null : BindingCommand.Holding.of(bound), lease, step))
                 .handle((response, thrown) -> thrown == null);
     }
 }

@@ -16,10 +16,10 @@ import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
-import io.nexus.statemachine.model.NodeStanding;
 import io.nexus.statemachine.model.PoolEntry;
-import io.nexus.statemachine.model.SeatMove;
+import io.nexus.statemachine.model.ReplicaMove;
 import io.nexus.statemachine.storage.NodeStore;
 import java.util.List;
 import java.util.Objects;
@@ -94,10 +94,10 @@ public final class ClusterService {
             List<SegmentStatus> segments,
             long uptimeSeconds,
             List<Warning> warnings,
-            List<SeatMove> moves) {}
+            List<ReplicaMove> moves) {}
 
     public record NodeStatus(
-            NodeEntry node, Liveness liveness, int segmentsLed, int segmentsHosted, NodeStanding membershipState) {}
+            NodeEntry node, Liveness liveness, int segmentsLed, int segmentsHosted, MembershipState membershipState) {}
 
     /**
      * The status of one segment's Raft group and local replica.

@@ -15,11 +15,11 @@ import io.nexus.api.service.access.CatalogueCalls;
 import io.nexus.statemachine.command.Command.AdmitNode;
 import io.nexus.statemachine.command.Command.IssueToken;
 import io.nexus.statemachine.command.Command.MarkNode;
-import io.nexus.statemachine.command.Command.RosterCommand;
+import io.nexus.statemachine.command.Command.MembershipCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
-import io.nexus.statemachine.model.NodeStanding;
 import io.nexus.statemachine.model.Reason;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -78,7 +78,7 @@ public final class MembershipService {
     public record Joined(String clusterId, List<String> peers) {}
 
     /** A node with its new membership state. */
-    public record StateChange(NodeEntry node, NodeStanding state) {}
+    public record StateChange(NodeEntry node, MembershipState state) {}
 
     /**
      * Creates a join token.
@@ -191,7 +191,7 @@ public final class MembershipService {
     /** A removed node keeps its name and addresses until its replicas have moved. A successor that uses them retries meanwhile. */
     private void rejectDuringRemoval(ClusterPlan topology, NodeEntry node) {
         for (NodeEntry other : topology.nodes()) {
-            if (cluster.changes().membershipState(other.nodeId()) == NodeStanding.REMOVED
+            if (cluster.changes().membershipState(other.nodeId()) == MembershipState.REMOVED
                     && !other.nodeId().equals(node.nodeId())
                     && (other.name().equals(node.name())
                             || other.peerAddr().equals(node.peerAddr())
@@ -234,8 +234,8 @@ public final class MembershipService {
         NodeEntry entry = find(node);
         CatalogueCalls.Call call = catalogue.call("drain", node, idempotency, context, entry.nodeId(), undo);
         return undo
-                ? changeState(call, entry, NodeStanding.DRAINING, NodeStanding.ACTIVE)
-                : changeState(call, entry, NodeStanding.ACTIVE, NodeStanding.DRAINING);
+                ? changeState(call, entry, MembershipState.DRAINING, MembershipState.ACTIVE)
+                : changeState(call, entry, MembershipState.ACTIVE, MembershipState.DRAINING);
     }
 
     public CompletableFuture<StateChange> leave(
@@ -243,8 +243,8 @@ public final class MembershipService {
         NodeEntry entry = find(node);
         CatalogueCalls.Call call = catalogue.call("leave", node, idempotency, context, entry.nodeId(), undo);
         return undo
-                ? changeState(call, entry, NodeStanding.LEAVING, NodeStanding.ACTIVE)
-                : changeState(call, entry, null, NodeStanding.LEAVING);
+                ? changeState(call, entry, MembershipState.LEAVING, MembershipState.ACTIVE)
+                : changeState(call, entry, null, MembershipState.LEAVING);
     }
 
     /** Removes a dead node. Fails while this node sees it as up. */
@@ -261,12 +261,12 @@ public final class MembershipService {
                 catalogue.call("remove", node, idempotency, context, entry.nodeId()),
                 entry,
                 null,
-                NodeStanding.REMOVED);
+                MembershipState.REMOVED);
     }
 
     /** A null expected state means any. The rebalancer may just have changed the state that this node's replica shows. */
     private static CompletableFuture<StateChange> changeState(
-            CatalogueCalls.Call call, NodeEntry entry, @Nullable NodeStanding expected, NodeStanding wanted) {
+            CatalogueCalls.Call call, NodeEntry entry, @Nullable MembershipState expected, MembershipState wanted) {
         return call.submit(new MarkNode(entry.nodeId(), expected, wanted))
                 .thenApply(Outcomes::accepted)
                 .thenApply(done -> new StateChange(entry, wanted));
@@ -300,7 +300,7 @@ public final class MembershipService {
                         .exception());
     }
 
-    private CompletableFuture<Outcome.Accepted> submit(RosterCommand command, CallContext context) {
+    private CompletableFuture<Outcome.Accepted> submit(MembershipCommand command, CallContext context) {
         return router.submit(META_SEGMENT, context.ids().next(), command, context)
                 .thenApply(result -> {
                     if (result.outcome() instanceof Outcome.Rejected rejected) {

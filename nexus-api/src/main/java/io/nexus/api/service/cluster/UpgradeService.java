@@ -14,8 +14,8 @@ import io.nexus.statemachine.command.Command.RaiseFeatureLevel;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
-import io.nexus.statemachine.model.NodeStanding;
 import io.nexus.statemachine.model.Reason;
 import java.time.Duration;
 import java.util.List;
@@ -88,7 +88,7 @@ public final class UpgradeService {
                     .exception();
         }
         List<CompletableFuture<Report>> reports = topology.nodes().stream()
-                .filter(node -> cluster.changes().membershipState(node.nodeId()) != NodeStanding.REMOVED)
+                .filter(node -> cluster.changes().membershipState(node.nodeId()) != MembershipState.REMOVED)
                 .map(probe)
                 .toList();
         return CompletableFuture.allOf(reports.toArray(CompletableFuture<?>[]::new))

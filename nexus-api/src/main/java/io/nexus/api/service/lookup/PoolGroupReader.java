@@ -14,8 +14,8 @@ import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.LineKeys;
 import io.nexus.statemachine.rows.RowKeys;
-import io.nexus.statemachine.rows.SeatKeys;
-import io.nexus.statemachine.rows.SeatRow;
+import io.nexus.statemachine.rows.BindingKeys;
+import io.nexus.statemachine.rows.BindingRow;
 import io.nexus.statemachine.rows.SubscriberHash;
 import io.nexus.statemachine.rows.UnitRow;
 import io.nexus.statemachine.storage.NodeRows;
@@ -162,8 +162,8 @@ public final class PoolGroupReader {
         suspects.sort(Comparator.comparingLong(Allocation::renewedAtMillis).reversed());
         reclaimablePools.removeIf(
                 pool -> allocations.stream().anyMatch(allocation -> allocation.instance() == pool.instance()));
-        byte[] binding = rows.segment(group.home()).get(SeatKeys.seat(group.instance(), holder));
-        Allocation bound = binding == null ? null : SeatRow.decode(binding).claimed();
+        byte[] binding = rows.segment(group.home()).get(BindingKeys.binding(group.instance(), holder));
+        Allocation bound = binding == null ? null : BindingRow.decode(binding).claimed();
         return new HolderState(
                 bound != null && bound.holder().equals(holder) ? bound : null, allocations, reclaimablePools, suspects);
     }

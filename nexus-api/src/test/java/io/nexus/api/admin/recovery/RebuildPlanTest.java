@@ -14,7 +14,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class RebuildPlanTest {
-    private static final List<String> SEATS = List.of("a", "b", "c");
+    private static final List<String> VOTERS = List.of("a", "b", "c");
 
     private static Position at(int incarnation, long nonce, long seq) {
         return new Position(1, incarnation, nonce, seq, 3, seq + 10, 0, Digest.ZERO, seq);
@@ -44,7 +44,7 @@ class RebuildPlanTest {
     }
 
     private static RebuildPlan plan(ReplicaReport... copies) {
-        return RebuildPlan.of(1, SEATS, List.of(copies), "", 1, null);
+        return RebuildPlan.of(1, VOTERS, List.of(copies), "", 1, null);
     }
 
     @Test
@@ -60,11 +60,11 @@ class RebuildPlanTest {
     void leader_mayBeAboutToStepDown_onlyIfNoMajorityIsVisible() {
         ReplicaReport leader =
                 new ReplicaReport("a", "a", true, at(1, 9, 5), true, Branches.NONE, 1, true, 15, 0, false);
-        assertThat(RebuildPlan.hasLeaderWithoutMajority(SEATS, List.of(leader, gone("b"), gone("c")), 1))
+        assertThat(RebuildPlan.hasLeaderWithoutMajority(VOTERS, List.of(leader, gone("b"), gone("c")), 1))
                 .isTrue();
-        assertThat(RebuildPlan.hasLeaderWithoutMajority(SEATS, List.of(leader, copy("b", 5, 1), gone("c")), 1))
+        assertThat(RebuildPlan.hasLeaderWithoutMajority(VOTERS, List.of(leader, copy("b", 5, 1), gone("c")), 1))
                 .isFalse();
-        assertThat(RebuildPlan.hasLeaderWithoutMajority(SEATS, List.of(copy("a", 5, 1), gone("b"), gone("c")), 1))
+        assertThat(RebuildPlan.hasLeaderWithoutMajority(VOTERS, List.of(copy("a", 5, 1), gone("b"), gone("c")), 1))
                 .isFalse();
     }
 
@@ -114,14 +114,14 @@ class RebuildPlanTest {
     /** The copy may be from before that was entered, also if no other is left of what was decided then. */
     @Test
     void whatEarlierRecoveriesFound_isMissing_whereTheSegmentGoesOn() {
-        Incarnation decided = new Incarnation(1, 3, 6, at(2, 5, 9), SEATS, true);
+        Incarnation decided = new Incarnation(1, 3, 6, at(2, 5, 9), VOTERS, true);
         ReplicaReport waits =
                 new ReplicaReport("c", "c", true, at(2, 5, 7), true, Branches.NONE, 2, false, 17, 0, true);
-        assertThat(RebuildPlan.of(1, SEATS, List.of(gone("a"), gone("b"), waits), "", 3, decided)
+        assertThat(RebuildPlan.of(1, VOTERS, List.of(gone("a"), gone("b"), waits), "", 3, decided)
                         .unfinishedRecoveries())
                 .containsExactly(new PendingOrphanStore.RecoveryId(1, 2, 5), PendingOrphanStore.RecoveryId.of(decided));
         ReplicaReport entered = copy("c", at(3, 6, 12), 3, Branches.NONE);
-        assertThat(RebuildPlan.of(1, SEATS, List.of(gone("a"), gone("b"), entered), "", 3, decided)
+        assertThat(RebuildPlan.of(1, VOTERS, List.of(gone("a"), gone("b"), entered), "", 3, decided)
                         .unfinishedRecoveries())
                 .isEmpty();
     }
@@ -177,7 +177,8 @@ class RebuildPlanTest {
     @Test
     void aSourceThatIsBehind_orWrong_isNoSource() {
         List<ReplicaReport> copies = List.of(gone("a"), gone("b"), copy("c", 5, 1), copy("d", 8, 0));
-        assertThat(RebuildPlan.of(1, SEATS, copies, "node-c", 1, null).reason()).contains("behind node-d");
+        assertThat(RebuildPlan.of(1, VOTERS, copies, "node-c", 1, null).reason())
+                .contains("behind node-d");
         ReplicaReport wrong =
                 new ReplicaReport("d", "node-d", true, at(1, 9, 8), false, Branches.NONE, 0, false, -1, 0, false);
         RebuildPlan plan = plan(gone("a"), gone("b"), copy("c", 5, 1), wrong);

@@ -224,13 +224,14 @@ final class AddressChangeTest {
         peer.entrance.announced().accept(recorded.get(0), announced);
         assertThat(peer.channels.live(announced.nodeId())).isNotSameAs(before);
 
-        ClusterPlan unrelated = plan.next(plan.nodes(), plan.seats());
+        ClusterPlan unrelated = plan.next(plan.nodes(), plan.votersBySegment());
         peer.layout.adoptFromPeer(unrelated);
         assertThat(peer.dials(0)).isEqualTo(announced);
 
-        ClusterPlan moved = unrelated.next(List.of(announced, recorded.get(1), recorded.get(2)), plan.seats());
+        ClusterPlan moved =
+                unrelated.next(List.of(announced, recorded.get(1), recorded.get(2)), plan.votersBySegment());
         peer.layout.adoptFromPeer(moved);
-        peer.layout.adoptFromPeer(moved.next(recorded, plan.seats()));
+        peer.layout.adoptFromPeer(moved.next(recorded, plan.votersBySegment()));
         assertThat(peer.dials(0)).as("after a move back").isEqualTo(recorded.get(0));
     }
 

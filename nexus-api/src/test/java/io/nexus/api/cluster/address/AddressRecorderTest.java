@@ -26,7 +26,7 @@ final class AddressRecorderTest {
     private final String nodeId = UUID.randomUUID().toString();
     private final ClusterPlan level0 = TestPlans.plan(nodeId, "old:9002", 3);
     private final ClusterPlan level1 =
-            level0.next(level0.nodes(), level0.seats()).withFeatureLevel(FeatureLevel.LEVEL_1);
+            level0.next(level0.nodes(), level0.votersBySegment()).withFeatureLevel(FeatureLevel.LEVEL_1);
     private final NodeEntry moved = TestTerms.addresses("new:9002").entry(nodeId);
     private final List<Command> submitted = new ArrayList<>();
     private TopologyTracker layout;

@@ -14,8 +14,8 @@ import io.nexus.api.tls.CertificateAuthority;
 import io.nexus.api.tls.CertificateAuthority.Validity;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
-import io.nexus.statemachine.model.NodeStanding;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -38,7 +38,7 @@ class BootstrapCallPolicyTest {
     private final BootstrapCallPolicy blank =
             new BootstrapCallPolicy("b1", false, new Members(null, ClusterChanges.NONE), PEERS, false);
     private final BootstrapCallPolicy member = new BootstrapCallPolicy(
-            "b1", true, new Members(PLAN, ClusterChanges.NONE.with("c1", NodeStanding.REMOVED)), PEERS, false);
+            "b1", true, new Members(PLAN, ClusterChanges.NONE.with("c1", MembershipState.REMOVED)), PEERS, false);
 
     @Test
     void aBlankNodeAnswersOnlyTheConfiguredHosts() {

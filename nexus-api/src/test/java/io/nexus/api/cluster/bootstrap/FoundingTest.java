@@ -44,7 +44,7 @@ final class FoundingTest {
         create(1);
         nodes.get(0).start();
         awaitOneCluster();
-        assertThat(nodes.get(0).plan().seats())
+        assertThat(nodes.get(0).plan().votersBySegment())
                 .allMatch(members -> members.equals(List.of(nodes.get(0).nodeId())));
     }
 
@@ -69,7 +69,9 @@ final class FoundingTest {
         Collections.shuffle(order, new Random(seed));
         order.forEach(FoundingNode::start);
         awaitOneCluster();
-        assertThat(nodes.get(0).plan().seats().get(0)).as("seed " + seed).hasSize(5);
+        assertThat(nodes.get(0).plan().votersBySegment().get(0))
+                .as("seed " + seed)
+                .hasSize(5);
     }
 
     @Test
@@ -142,7 +144,7 @@ final class FoundingTest {
         nodes.get(0).wipe();
         nodes.get(0).start();
         // These nodes have no meta group to ask; what matters here is what the blank node does not do.
-        await("asks for its seats")
+        await("asks for its replicas")
                 .atMost(LONG)
                 .untilAsserted(() -> assertThat(nodes.get(0).reasons())
                         .anyMatch(reason -> reason.contains("waiting to replace the node")));

@@ -2,8 +2,8 @@ package io.nexus.api.cluster.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.cluster.KeptSeats;
 import io.nexus.api.cluster.PeerReport;
+import io.nexus.api.cluster.ReconcilerFixture;
 import io.nexus.api.cluster.TestPlans;
 import io.nexus.api.cluster.TopologyMapper;
 import io.nexus.api.cluster.address.AnnouncedAddresses;
@@ -24,8 +24,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A node that was away while another one joined, took its seat in the meta group and leads it. */
-final class PlanInquiryTest extends KeptSeats {
+/** A node that was away while another one joined, took its replica in the meta group and leads it. */
+final class PlanInquiryTest extends ReconcilerFixture {
     private final NodeEntry newcomer = TestPlans.entry("m9:9002");
     private final List<String> asked = new ArrayList<>();
     private ClusterPlan told;
@@ -37,13 +37,13 @@ final class PlanInquiryTest extends KeptSeats {
         hostAll(-1);
         List<NodeEntry> nodes = new ArrayList<>(founding.nodes());
         nodes.add(newcomer);
-        List<List<String>> seats = new ArrayList<>(founding.seats());
-        seats.set(
+        List<List<String>> replicaSets = new ArrayList<>(founding.votersBySegment());
+        replicaSets.set(
                 0,
-                seats.get(0).stream()
+                replicaSets.get(0).stream()
                         .map(node -> node.equals(SELF) ? newcomer.nodeId() : node)
                         .toList());
-        told = TestPlans.next(founding, nodes, seats);
+        told = TestPlans.next(founding, nodes, replicaSets);
         watch.setPeers(List.of(founding.nodes().get(1).nodeId()));
         inquiry = new TopologyPoller(self, layout, watch, new Wire(), new AnnouncedAddresses());
     }
@@ -69,7 +69,11 @@ final class PlanInquiryTest extends KeptSeats {
     @Test
     void look_metaGroupWithALeader_asksNobody() {
         report(founding.nodes().get(1).nodeId(), Set.of(), Map.of());
-        groups.follows(0, 5, founding.nodes().get(1).nodeId(), founding.seats().get(0));
+        groups.follows(
+                0,
+                5,
+                founding.nodes().get(1).nodeId(),
+                founding.votersBySegment().get(0));
         wait(9);
         groups.gone(0);
         wait(9);

@@ -3,11 +3,11 @@ package io.nexus.api.cluster.heartbeat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.cluster.ClusterView.State;
-import io.nexus.api.cluster.KeptSeats;
+import io.nexus.api.cluster.ReconcilerFixture;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-final class ObservedClusterTest extends KeptSeats {
+final class ObservedClusterTest extends ReconcilerFixture {
     private static final int SEGMENT = 3;
 
     /** DOWN would record that a node which has just joined has stopped responding. */

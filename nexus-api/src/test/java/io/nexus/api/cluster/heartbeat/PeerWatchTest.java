@@ -40,7 +40,7 @@ final class PeerWatchTest {
     }
 
     @Test
-    void liveness_notInTheRoster_isDownAndForgotten() {
+    void liveness_notInTheMemberList_isDownAndForgotten() {
         watch.setPeers(List.of("b"));
         answered();
         watch.setPeers(List.of("c"));

@@ -196,7 +196,7 @@ final class DataDirectoryTest {
     }
 
     private static ClusterPlan next(ClusterPlan plan) {
-        return TestPlans.next(plan, plan.nodes(), plan.seats());
+        return TestPlans.next(plan, plan.nodes(), plan.votersBySegment());
     }
 
     private NodeIdentity open(ImmutableSettings settings) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class DiskMarksTest {
-    private static final List<String> ROSTER = List.of("me", "x");
+    private static final List<String> MEMBERS = List.of("me", "x");
 
     @TempDir
     private Path dir;
@@ -44,9 +44,9 @@ final class DiskMarksTest {
     @Test
     void forgot_oldCopyOfTheSameRun_isFound() throws IOException {
         DiskMarks marks = open();
-        marks.advance(ROSTER);
+        marks.advance(MEMBERS);
         Files.copy(file, image);
-        marks.advance(ROSTER);
+        marks.advance(MEMBERS);
         DiskMark told = marks.last();
         putBack();
         assertThat(open().lacks(told)).isTrue();
@@ -71,7 +71,7 @@ final class DiskMarksTest {
         assertThat(open().lacks(told)).isTrue();
     }
 
-    /** The roster of whoever asks may still name the node that was at this address before. */
+    /** The member list of whoever asks may still name the node that was at this address before. */
     @Test
     void forgot_markOfAnotherNodeOrNone_isNoSign() {
         DiskMark told = run(1).toBuilder().setNodeId("before").build();
@@ -80,11 +80,11 @@ final class DiskMarksTest {
     }
 
     @Test
-    void toldBy_isKeptOnDiskForNodesOfTheRoster() {
+    void toldBy_isKeptOnDiskForNodesOfTheMemberList() {
         DiskMarks marks = open();
         marks.recordPeerMark(mark("x", 7));
         marks.recordPeerMark(mark("gone", 7));
-        marks.advance(ROSTER);
+        marks.advance(MEMBERS);
         assertThat(open().peerMarks()).containsExactly(mark("x", 7));
         assertThat(open().peerMark("gone")).isEqualTo(DiskMark.getDefaultInstance());
     }
@@ -95,10 +95,10 @@ final class DiskMarksTest {
         DiskMarks marks = open();
         Random random = new Random(7);
         for (int i = 0; i < 20; i++) {
-            marks.advance(ROSTER);
+            marks.advance(MEMBERS);
             DiskMark told = marks.last();
             byte[] before = Files.readAllBytes(file);
-            marks.advance(ROSTER);
+            marks.advance(MEMBERS);
             byte[] torn = Files.readAllBytes(file);
             int cut = random.nextInt(torn.length);
             System.arraycopy(before, cut, torn, cut, torn.length - cut);
@@ -110,18 +110,18 @@ final class DiskMarksTest {
     /** A block has room for the largest cluster, after many starts of each node and as long as they may run. */
     @Test
     void raise_largestCluster_fits() {
-        List<String> roster = Stream.generate(() -> UUID.randomUUID().toString())
+        List<String> memberList = Stream.generate(() -> UUID.randomUUID().toString())
                 .limit(ClusterPlan.NODES_MAX)
                 .toList();
         for (int run = 0; run <= DiskMarks.MAX_RUNS; run++) {
-            DiskMarks marks = DiskMarks.open(file, roster.get(0));
-            roster.stream()
+            DiskMarks marks = DiskMarks.open(file, memberList.get(0));
+            memberList.stream()
                     .skip(1)
                     .map(node -> mark(node, Integer.MAX_VALUE).toBuilder().setRun(Integer.MAX_VALUE))
                     .forEach(told -> marks.recordPeerMark(told.build()));
-            marks.advance(roster);
+            marks.advance(memberList);
         }
-        assertThat(DiskMarks.open(file, roster.get(0)).peerMarks()).hasSize(ClusterPlan.NODES_MAX - 1);
+        assertThat(DiskMarks.open(file, memberList.get(0)).peerMarks()).hasSize(ClusterPlan.NODES_MAX - 1);
     }
 
     private DiskMarks open() {
@@ -132,7 +132,7 @@ final class DiskMarksTest {
     private DiskMark run(int marks) {
         DiskMarks process = open();
         for (int i = 0; i < marks; i++) {
-            process.advance(ROSTER);
+            process.advance(MEMBERS);
         }
         return process.last();
     }

@@ -74,7 +74,7 @@ final class ElasticClusterIntegrationTest {
 
     /** What an operator may do wrong, and what he does to restart nodes one by one. */
     @Test
-    void roster_isGuarded_andADrainedNodeLeadsNothing() {
+    void memberList_isGuarded_andADrainedNodeLeadsNothing() {
         try (LocalNodes nodes =
                         new LocalNodes(3, 4, dir, Map.of("NEXUS_REBALANCE_DELAY", "1s", "NEXUS_PEER_TTL", "1s"));
                 NexusClient client = new NexusClient(nodes.grpcAddresses(), TIMEOUT)) {
@@ -115,7 +115,7 @@ final class ElasticClusterIntegrationTest {
             nodes.stop(3);
 
             nodes.join(3, token(client), 2);
-            await(nodes, 3, "seats move to the new node", status -> status.getMovesCount() > 0);
+            await(nodes, 3, "replicas move to the new node", status -> status.getMovesCount() > 0);
             int leader = metaOwner(await(
                     nodes,
                     0,
@@ -126,18 +126,18 @@ final class ElasticClusterIntegrationTest {
             await(
                     nodes,
                     other,
-                    "the next leader goes on, and the seats of the one before are on the others",
+                    "the next leader goes on, and the replicas of the one before are on the others",
                     status -> status.getMovesCount() == 0
                             && node(status, "node-" + leader).getSegmentsHosted() == 0
                             && status.getSegmentsList().stream().allMatch(segment -> isWhole(segment, 3)));
             nodes.start(leader);
-            await(nodes, leader, "it is back and has seats", status -> isSettled(status, 4));
+            await(nodes, leader, "it is back and has replicas", status -> isSettled(status, 4));
         }
     }
 
-    /** Its old plan does not name the node that has its seat in the meta group by now, and leads all groups. */
+    /** Its old plan does not name the node that has its replica in the meta group by now, and leads all groups. */
     @Test
-    void node_thatWasAwayWhileAnotherOneTookItsSeats_findsItsWayBack() {
+    void node_thatWasAwayWhileAnotherOneTookItsReplicas_findsItsWayBack() {
         try (LocalNodes nodes =
                         new LocalNodes(3, 4, dir, Map.of("NEXUS_REBALANCE_DELAY", "1s", "NEXUS_PEER_TTL", "1s"));
                 NexusClient client = new NexusClient(nodes.grpcAddresses(), TIMEOUT)) {
@@ -147,7 +147,7 @@ final class ElasticClusterIntegrationTest {
             await(
                     nodes,
                     3,
-                    "the new node has all seats of the one that is away",
+                    "the new node has all replicas of the one that is away",
                     status -> status.getMovesCount() == 0
                             && node(status, "node-2").getSegmentsHosted() == 0
                             && node(status, "node-3").getSegmentsHosted() == 4);
@@ -166,7 +166,7 @@ final class ElasticClusterIntegrationTest {
             await(
                     nodes,
                     3,
-                    "it has seats again",
+                    "it has replicas again",
                     status -> status.getMovesCount() == 0
                             && node(status, "node-2").getSegmentsHosted() > 0);
         }
@@ -254,7 +254,7 @@ final class ElasticClusterIntegrationTest {
                         .allMatch(segment -> isWhole(segment, segment.getSegment() == 0 ? voters : members));
     }
 
-    /** With three segments no node of up to five is without a seat. */
+    /** With three segments no node of up to five is without a replica. */
     private static boolean hosts(NodeStatus node, int nodes) {
         return node.getSegmentsHosted() > 0 || nodes == 1;
     }

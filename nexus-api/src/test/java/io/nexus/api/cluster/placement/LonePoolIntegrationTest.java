@@ -143,7 +143,7 @@ final class LonePoolIntegrationTest {
                 }
             }
             nodes.start(ALONE);
-            Awaitility.await("the new node has the seat, and does not begin anew")
+            Awaitility.await("the new node has the replica, and does not begin anew")
                     .atMost(LONG)
                     .until(() -> recover(nodes, RecoverRequest.getDefaultInstance()).stream()
                             .filter(RecoverEvent::hasSurvey)

@@ -22,11 +22,11 @@ import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.Incarnation;
+import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
-import io.nexus.statemachine.model.NodeStanding;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
-import io.nexus.statemachine.model.SeatMove;
+import io.nexus.statemachine.model.ReplicaMove;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,16 +67,16 @@ final class MoveWorld {
     MoveWorld(Random random, int nodes, int segments) {
         this.random = random;
         engine.load(rows, null);
-        List<NodeEntry> roster =
+        List<NodeEntry> memberList =
                 IntStream.range(0, nodes).mapToObj(i -> entry()).toList();
         HashRing ring =
-                HashRing.of(7, 150, roster.stream().map(NodeEntry::nodeId).toList());
-        List<List<String>> seats = RingPlanner.assign(ring, segments, MEMBERS);
-        decide(new Command.FoundCluster(new ClusterPlan(1, "c", roster, segments, 7, 1, 150, seats)));
+                HashRing.of(7, 150, memberList.stream().map(NodeEntry::nodeId).toList());
+        List<List<String>> replicaSets = RingPlanner.assign(ring, segments, MEMBERS);
+        decide(new Command.FoundCluster(new ClusterPlan(1, "c", memberList, segments, 7, 1, 150, replicaSets)));
         for (int segment = 0; segment <= segments; segment++) {
             int of = segment;
-            members.put(segment, new TreeSet<>(seats.get(segment)));
-            seats.get(segment).forEach(node -> hosted.get(node).add(of));
+            members.put(segment, new TreeSet<>(replicaSets.get(segment)));
+            replicaSets.get(segment).forEach(node -> hosted.get(node).add(of));
         }
     }
 
@@ -91,7 +91,7 @@ final class MoveWorld {
         rows.commit(applied.updates());
         ClusterChanges changes = changes();
         assertThat(changes.moves()).hasSizeLessThanOrEqualTo(ClusterChanges.MOVES_MAX);
-        assertThat(changes.moves().stream().map(SeatMove::segment)).doesNotHaveDuplicates();
+        assertThat(changes.moves().stream().map(ReplicaMove::segment)).doesNotHaveDuplicates();
         return applied.outcomes().get(0);
     }
 
@@ -113,11 +113,11 @@ final class MoveWorld {
     }
 
     void leave(String node) {
-        decide(new Command.MarkNode(node, null, NodeStanding.LEAVING));
+        decide(new Command.MarkNode(node, null, MembershipState.LEAVING));
     }
 
     void drain(String node, boolean undo) {
-        decide(new Command.MarkNode(node, null, undo ? NodeStanding.ACTIVE : NodeStanding.DRAINING));
+        decide(new Command.MarkNode(node, null, undo ? MembershipState.ACTIVE : MembershipState.DRAINING));
     }
 
     void die(String node) {
@@ -139,8 +139,8 @@ final class MoveWorld {
     }
 
     void remove(String node) {
-        decide(new Command.MarkNode(node, null, NodeStanding.REMOVED));
-        if (changes().standing(node) == NodeStanding.REMOVED) {
+        decide(new Command.MarkNode(node, null, MembershipState.REMOVED));
+        if (changes().standing(node) == MembershipState.REMOVED) {
             plan().segments()
                     .filter(segment -> members.get(segment).equals(Set.of(node)))
                     .forEach(segment -> recover(segment, node));
@@ -171,7 +171,7 @@ final class MoveWorld {
         Outcome outcome = decide(new Command.CreatePool(spec.withReplicas(1)));
         ClusterPlan plan = plan();
         if (plan.groupCount() > before) {
-            String founder = plan.seats().get(before).get(0);
+            String founder = plan.votersBySegment().get(before).get(0);
             members.put(before, new TreeSet<>(Set.of(founder)));
             hosted.get(founder).add(before);
         }
@@ -210,12 +210,12 @@ final class MoveWorld {
                 return;
             }
             for (int segment = 0; segment < plan.groupCount(); segment++) {
-                SeatMove move = changes().moveOf(segment);
-                boolean seated = plan.seats().get(segment).contains(node)
+                ReplicaMove move = changes().moveOf(segment);
+                boolean configured = plan.votersBySegment().get(segment).contains(node)
                         || (move != null && move.to().equals(node));
-                if (seated && random.nextBoolean()) {
+                if (configured && random.nextBoolean()) {
                     groups.add(segment);
-                } else if (!seated && !members.get(segment).contains(node)) {
+                } else if (!configured && !members.get(segment).contains(node)) {
                     groups.remove(segment);
                 }
             }
@@ -230,15 +230,15 @@ final class MoveWorld {
         if (now.stream().filter(dead::contains).count() * 2 >= now.size()) {
             return;
         }
-        List<String> seats = plan.seats().get(segment);
-        Optional<String> newcomer = seats.stream()
+        List<String> replicaSets = plan.votersBySegment().get(segment);
+        Optional<String> newcomer = replicaSets.stream()
                 .filter(node -> !now.contains(node) && hosted.get(node).contains(segment))
                 .filter(node -> !dead.contains(node) && !unreached.contains(node))
                 .findFirst();
         Optional<String> old =
-                now.stream().filter(node -> !seats.contains(node)).findFirst();
+                now.stream().filter(node -> !replicaSets.contains(node)).findFirst();
         newcomer.ifPresent(now::add);
-        if (old.isPresent() && (newcomer.isPresent() || now.containsAll(seats))) {
+        if (old.isPresent() && (newcomer.isPresent() || now.containsAll(replicaSets))) {
             now.remove(old.get());
         }
         assertThat(now).isNotEmpty();

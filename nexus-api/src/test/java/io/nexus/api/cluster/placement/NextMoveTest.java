@@ -9,12 +9,12 @@ import io.nexus.api.common.Warning;
 import io.nexus.statemachine.command.Command.AdvanceMove;
 import io.nexus.statemachine.command.Command.BeginMove;
 import io.nexus.statemachine.command.Command.MarkNode;
-import io.nexus.statemachine.command.Command.RosterCommand;
+import io.nexus.statemachine.command.Command.MembershipCommand;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
-import io.nexus.statemachine.model.NodeStanding;
-import io.nexus.statemachine.model.SeatMove.Phase;
+import io.nexus.statemachine.model.ReplicaMove.Phase;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** One segment and the meta group; a, b and c have all seats, d is new. */
+/** One segment and the meta group; a, b and c have all replicas, d is new. */
 final class NextMoveTest {
     private static final Duration DELAY = Duration.ofMinutes(5);
 
@@ -49,13 +49,13 @@ final class NextMoveTest {
 
     @Test
     void leavingNode_isReplaced() {
-        changes = changes.with("a", NodeStanding.LEAVING);
+        changes = changes.with("a", MembershipState.LEAVING);
         assertThat(next()).contains(new BeginMove(1, 0, "a", "d"));
     }
 
     @Test
     void leavingNode_waits_whileAnotherMemberIsMissing() {
-        changes = changes.with("a", NodeStanding.LEAVING);
+        changes = changes.with("a", MembershipState.LEAVING);
         silent("c", 1_000);
         assertThat(next()).isEmpty();
     }
@@ -70,7 +70,7 @@ final class NextMoveTest {
     }
 
     @Test
-    void silentNode_withoutASpare_keepsItsSeats() {
+    void silentNode_withoutASpare_keepsItsReplicas() {
         plan = plan("a", "b", "c");
         nodes.remove("d");
         silent("c", DELAY.toMillis() * 9);
@@ -103,7 +103,7 @@ final class NextMoveTest {
     }
 
     @Test
-    void lostMajority_isTold_alsoWhereASeatIsOnItsWay() {
+    void lostMajority_isTold_alsoWhereAReplicaIsOnItsWay() {
         silent("b", 1_000);
         silent("c", 1_000);
         members.clear();
@@ -125,7 +125,7 @@ final class NextMoveTest {
 
     @Test
     void segmentThatWentOnWithOneMember_isShort_untilSomebodyIsThereForTheOthers() {
-        plan = plan("a", "b", "c").reseated(1, seats -> List.of("a"));
+        plan = plan("a", "b", "c").withVoters(1, replicaSets -> List.of("a"));
         silent("b", 1_000);
         silent("c", 1_000);
         nodes.remove("d");
@@ -144,25 +144,25 @@ final class NextMoveTest {
     @Test
     void removedNode_isReplacedAtOnce() {
         silent("c", 1);
-        changes = changes.with("c", NodeStanding.REMOVED);
+        changes = changes.with("c", MembershipState.REMOVED);
         assertThat(next()).contains(new BeginMove(1, 0, "c", "d"));
     }
 
     @Test
     void newcomer_withLeftovers_orNotActive_orDrained_getsNothing() {
-        changes = changes.with("a", NodeStanding.LEAVING);
+        changes = changes.with("a", MembershipState.LEAVING);
         up("d", 0, 1);
         assertThat(next().stream().toList())
                 .as("its old groups are not gone yet")
                 .filteredOn(BeginMove.class::isInstance)
                 .isEmpty();
         up("d");
-        changes = changes.with("d", NodeStanding.JOINING);
+        changes = changes.with("d", MembershipState.JOINING);
         assertThat(next().stream().toList())
-                .as("nor is its seat given up meanwhile")
+                .as("nor is its replica given up meanwhile")
                 .filteredOn(BeginMove.class::isInstance)
                 .isEmpty();
-        changes = changes.with("d", NodeStanding.DRAINING);
+        changes = changes.with("d", MembershipState.DRAINING);
         assertThat(next().stream().toList())
                 .filteredOn(BeginMove.class::isInstance)
                 .isEmpty();
@@ -170,11 +170,11 @@ final class NextMoveTest {
 
     @Test
     void joiningNode_isActiveWhenItsCopiesAreLevel() {
-        changes = changes.with("d", NodeStanding.JOINING);
+        changes = changes.with("d", MembershipState.JOINING);
         nodes.put("d", new NodeView(State.UP, 0, Set.of(), Map.of(0, 5_000L)));
         assertThat(progress()).isEmpty();
         up("d");
-        assertThat(progress()).contains(new MarkNode("d", NodeStanding.JOINING, NodeStanding.ACTIVE));
+        assertThat(progress()).contains(new MarkNode("d", MembershipState.JOINING, MembershipState.ACTIVE));
     }
 
     @Test
@@ -184,7 +184,7 @@ final class NextMoveTest {
         up("d", 1);
         assertThat(progress()).contains(new AdvanceMove(1, Phase.PREPARE, false));
         changes = changes.advanced(changes.moves().get(0).at(Phase.SWITCH));
-        plan = plan.reseated(1, seats -> List.of("d", "b", "c"));
+        plan = plan.withVoters(1, replicaSets -> List.of("d", "b", "c"));
         assertThat(progress()).isEmpty();
         members.put(1, Set.of("a", "b", "c", "d"));
         assertThat(progress()).as("a change of members is under way").isEmpty();
@@ -212,12 +212,12 @@ final class NextMoveTest {
     @Test
     void move_toANodeThatNoGroupGetsToTakeIn_orThatIsToLeave_isGivenUp() {
         changes = changes.begin(1, "a", "d", Phase.SWITCH, 0);
-        plan = plan.reseated(1, seats -> List.of("d", "b", "c"));
+        plan = plan.withVoters(1, replicaSets -> List.of("d", "b", "c"));
         up("d", 1);
         assertThat(progress()).isEmpty();
-        changes = changes.with("d", NodeStanding.LEAVING);
+        changes = changes.with("d", MembershipState.LEAVING);
         assertThat(progress()).contains(new AdvanceMove(1, Phase.SWITCH, true));
-        changes = changes.with("d", NodeStanding.ACTIVE);
+        changes = changes.with("d", MembershipState.ACTIVE);
         shutOut.add("d");
         assertThat(progress()).contains(new AdvanceMove(1, Phase.SWITCH, true));
         assertThat(degraded().warnings()).singleElement().asString().contains("node d answers", "Raft port, d:3");
@@ -233,22 +233,22 @@ final class NextMoveTest {
     }
 
     @Test
-    void departingNode_isOffTheRoster_whenNothingIsLeft() {
-        changes = changes.with("d", NodeStanding.LEAVING);
+    void departingNode_isNoMember_whenNothingIsLeft() {
+        changes = changes.with("d", MembershipState.LEAVING);
         up("d", 1);
         assertThat(progress()).as("its group still runs").isEmpty();
         up("d");
         members.remove(1);
         assertThat(progress()).as("no leader says who the members are").isEmpty();
         members.put(1, Set.of("a", "b", "c"));
-        assertThat(progress()).contains(new MarkNode("d", NodeStanding.LEAVING, null));
+        assertThat(progress()).contains(new MarkNode("d", MembershipState.LEAVING, null));
     }
 
-    private Optional<RosterCommand> next() {
+    private Optional<MembershipCommand> next() {
         return new MoveSelector(wanted).choose(sight());
     }
 
-    private Optional<RosterCommand> progress() {
+    private Optional<MembershipCommand> progress() {
         return new ProgressEvaluator(wanted).next(sight());
     }
 

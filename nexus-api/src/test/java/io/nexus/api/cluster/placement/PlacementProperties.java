@@ -6,8 +6,8 @@ import io.nexus.api.cluster.ring.ReplicationFactor;
 import io.nexus.api.cluster.ring.RingPlanner;
 import io.nexus.crdt.BaseSeed;
 import io.nexus.statemachine.model.ClusterChanges;
+import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
-import io.nexus.statemachine.model.NodeStanding;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Nodes come, leave, die, are drained and given up in any order, everybody acts at random moments and on old news, and
- * whoever proposes is a new leader each time: in the end the seats are where they should be. Repeat with {@code
+ * whoever proposes is a new leader each time: in the end the replicas are where they should be. Repeat with {@code
  * -Dseed=}.
  */
 final class PlacementProperties {
@@ -38,7 +38,7 @@ final class PlacementProperties {
             }
             List.copyOf(cluster.dead()).forEach(cluster::comeBack);
             cluster.changes().standings().forEach((node, standing) -> {
-                if (standing == NodeStanding.DRAINING) {
+                if (standing == MembershipState.DRAINING) {
                     cluster.drain(node, true);
                 }
             });
@@ -71,10 +71,10 @@ final class PlacementProperties {
         String dead = cluster.plan().nodes().get(1).nodeId();
         cluster.die(dead);
         settle(cluster);
-        assertThat(cluster.plan().seats()).as(note()).allMatch(seats -> seats.contains(dead));
+        assertThat(cluster.plan().votersBySegment()).as(note()).allMatch(replicaSets -> replicaSets.contains(dead));
         cluster.join();
         settle(cluster);
-        assertThat(cluster.plan().seats()).as(note()).noneMatch(seats -> seats.contains(dead));
+        assertThat(cluster.plan().votersBySegment()).as(note()).noneMatch(replicaSets -> replicaSets.contains(dead));
         assertThat(cluster.plan().names(dead)).as("it may come back").isTrue();
         cluster.comeBack(dead);
         settle(cluster);
@@ -96,19 +96,19 @@ final class PlacementProperties {
         cluster.die(dead);
         cluster.shutOut(closed);
         settle(cluster);
-        List<List<String>> seats = cluster.plan().seats();
-        assertThat(seats).as(note()).noneMatch(group -> group.contains(closed));
-        assertThat(seats.subList(1, seats.size())).as(note()).noneMatch(group -> group.contains(dead));
+        List<List<String>> replicaSets = cluster.plan().votersBySegment();
+        assertThat(replicaSets).as(note()).noneMatch(group -> group.contains(closed));
+        assertThat(replicaSets.subList(1, replicaSets.size())).as(note()).noneMatch(group -> group.contains(dead));
     }
 
     @Test
-    void drainedNode_keepsItsSeatsAndGetsNone() {
+    void drainedNode_keepsItsReplicasAndGetsNone() {
         MoveWorld cluster = new MoveWorld(random, 3, 6);
         String drained = cluster.plan().nodes().get(1).nodeId();
         cluster.drain(drained, false);
-        List<List<String>> before = cluster.plan().seats();
+        List<List<String>> before = cluster.plan().votersBySegment();
         settle(cluster);
-        assertThat(cluster.plan().seats()).as(note()).isEqualTo(before);
+        assertThat(cluster.plan().votersBySegment()).as(note()).isEqualTo(before);
     }
 
     /** Whoever has a lone segment keeps it, whoever else comes or goes; drained or leaving, it hands it over. */
@@ -117,31 +117,36 @@ final class PlacementProperties {
         MoveWorld cluster = new MoveWorld(random, 3, 6);
         int lone = 7;
         cluster.lonePool();
-        String first = cluster.plan().seats().get(lone).get(0);
+        String first = cluster.plan().votersBySegment().get(lone).get(0);
         cluster.join();
         settle(cluster);
-        assertThat(cluster.plan().seats().get(lone)).as(note()).containsExactly(first);
+        assertThat(cluster.plan().votersBySegment().get(lone)).as(note()).containsExactly(first);
         cluster.drain(first, false);
         settle(cluster);
-        String second = cluster.plan().seats().get(lone).get(0);
+        String second = cluster.plan().votersBySegment().get(lone).get(0);
         assertThat(second).as(note()).isNotEqualTo(first);
         cluster.drain(first, true);
         cluster.leave(second);
         settle(cluster);
         assertThat(cluster.plan().names(second)).as(note()).isFalse();
-        assertThat(cluster.plan().seats().get(lone)).as(note()).hasSize(1).doesNotContain(second);
+        assertThat(cluster.plan().votersBySegment().get(lone))
+                .as(note())
+                .hasSize(1)
+                .doesNotContain(second);
     }
 
-    /** Nobody can take its log over, so its seat is not given away; everything else moves all the same. */
+    /** Nobody can take its log over, so its replica is not given away; everything else moves all the same. */
     @Test
     void loneSegment_ofADeadNode_waitsForIt_andHoldsNothingUp() {
         MoveWorld cluster = new MoveWorld(random, 4, 6);
         cluster.lonePool();
-        String dead = cluster.plan().seats().get(7).get(0);
+        String dead = cluster.plan().votersBySegment().get(7).get(0);
         cluster.die(dead);
         settle(cluster);
-        assertThat(cluster.plan().seats().subList(0, 7)).as(note()).noneMatch(seats -> seats.contains(dead));
-        assertThat(cluster.plan().seats().get(7)).as(note()).containsExactly(dead);
+        assertThat(cluster.plan().votersBySegment().subList(0, 7))
+                .as(note())
+                .noneMatch(replicaSets -> replicaSets.contains(dead));
+        assertThat(cluster.plan().votersBySegment().get(7)).as(note()).containsExactly(dead);
         assertThat(Degradation.of(
                         cluster.sight(),
                         new TargetPlacement(new PlacementSettings(ReplicationFactor.fixed(3), java.time.Duration.ZERO)),
@@ -161,7 +166,7 @@ final class PlacementProperties {
             case 6 -> cluster.lonePool();
             case 0, 1 -> cluster.join();
             case 2 -> cluster.leave(node);
-            case 3 -> cluster.drain(node, cluster.changes().standing(node) == NodeStanding.DRAINING);
+            case 3 -> cluster.drain(node, cluster.changes().standing(node) == MembershipState.DRAINING);
             case 4 -> {
                 if (cluster.dead().isEmpty()) {
                     cluster.die(node);
@@ -189,16 +194,16 @@ final class PlacementProperties {
     private void assertBalanced(MoveWorld cluster) {
         Map<String, Integer> loads = new TreeMap<>();
         cluster.plan().nodes().stream()
-                .filter(entry -> cluster.changes().standing(entry.nodeId()).keepsSeats())
+                .filter(entry -> cluster.changes().standing(entry.nodeId()).keepsReplicas())
                 .forEach(entry -> loads.put(entry.nodeId(), 0));
-        List<List<String>> seats = cluster.plan().seats();
-        List<List<String>> ring = seats.subList(1, cluster.plan().segmentCount() + 1);
+        List<List<String>> replicaSets = cluster.plan().votersBySegment();
+        List<List<String>> ring = replicaSets.subList(1, cluster.plan().segmentCount() + 1);
         ring.forEach(group -> group.forEach(node -> loads.merge(node, 1, Integer::sum)));
         assertThat(ring).as(note()).allMatch(group -> group.size() == Math.min(MoveWorld.MEMBERS, loads.size()));
-        assertThat(seats.subList(ring.size() + 1, seats.size()))
+        assertThat(replicaSets.subList(ring.size() + 1, replicaSets.size()))
                 .as(note())
                 .allMatch(group -> group.size() == 1 && loads.containsKey(group.get(0)));
-        assertThat(seats.get(0)).as(note()).hasSize(RingPlanner.metaVoters(loads.size()));
+        assertThat(replicaSets.get(0)).as(note()).hasSize(RingPlanner.metaVoters(loads.size()));
         int most = loads.values().stream().mapToInt(Integer::intValue).max().orElseThrow();
         int least = loads.values().stream().mapToInt(Integer::intValue).min().orElseThrow();
         assertThat(most - least).as(note()).isLessThanOrEqualTo(1);

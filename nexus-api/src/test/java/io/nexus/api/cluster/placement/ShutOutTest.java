@@ -3,7 +3,7 @@ package io.nexus.api.cluster.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.statemachine.model.ClusterChanges;
-import io.nexus.statemachine.model.SeatMove.Phase;
+import io.nexus.statemachine.model.ReplicaMove.Phase;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -11,7 +11,7 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A seat of segment 1 goes from a to d, and one of segment 2 as well. */
+/** A replica of segment 1 goes from a to d, and one of segment 2 as well. */
 final class ShutOutTest {
     private final PlacementBackoff shutOut = new PlacementBackoff(Duration.ofMinutes(5));
     private final Map<Integer, Set<String>> members = new HashMap<>();

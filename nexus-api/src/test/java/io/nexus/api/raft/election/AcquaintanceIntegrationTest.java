@@ -19,8 +19,9 @@ class AcquaintanceIntegrationTest {
 
     @Test
     void followerAsksTheOthersOnce_ownerKeepsItsTerm(@TempDir Path directory) throws Exception {
-        List<String> seats = List.of("a", "b", "c");
-        try (TestCluster cluster = new TestCluster(directory, RaftTuning.DEFAULT, seats, List.of(seats)).found()) {
+        List<String> replicaSets = List.of("a", "b", "c");
+        try (TestCluster cluster =
+                new TestCluster(directory, RaftTuning.DEFAULT, replicaSets, List.of(replicaSets)).found()) {
             TestNode owner = cluster.owner(0);
             owner.submit(0, 1, LONG).get(60, TimeUnit.SECONDS);
             long term = owner.groups().group(0).term();

@@ -32,13 +32,13 @@ class HeirsProperties {
         Map<String, Claim> claims = new HashMap<>();
         left.forEach(
                 member -> claims.put(member, new Claim(random.nextInt(2), random.nextInt(3), random.nextInt(4) > 0)));
-        List<String> seats = new ArrayList<>(left.subList(0, random.nextInt(left.size() + 1)));
-        Collections.shuffle(seats, random);
+        List<String> replicaSets = new ArrayList<>(left.subList(0, random.nextInt(left.size() + 1)));
+        Collections.shuffle(replicaSets, random);
 
         Set<String> heirs = new TreeSet<>();
         for (int member = 0; member < left.size(); member++) {
             Collections.shuffle(left, random); // each has heard of them in another order
-            heirs.add(CandidateSelector.select(left, claims, seats).orElseThrow());
+            heirs.add(CandidateSelector.select(left, claims, replicaSets).orElseThrow());
         }
 
         assertThat(heirs).as("%s: all mean the same", run).hasSize(1);

@@ -10,7 +10,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class HeirsTest {
-    private static final List<String> SEATS = List.of("a", "c", "b");
+    private static final List<String> VOTERS = List.of("a", "c", "b");
 
     @Test
     void equalLogs_preferredOwnerStands() {
@@ -32,13 +32,13 @@ class HeirsTest {
     @Test
     void someMemberSaysNothing_nobodyStands() {
         Map<String, Claim> one = Map.of("b", new Claim(3, 10, true));
-        assertThat(CandidateSelector.select(Set.of("b", "c"), one, SEATS)).isEmpty();
-        assertThat(CandidateSelector.select(Set.of("b"), one, SEATS))
+        assertThat(CandidateSelector.select(Set.of("b", "c"), one, VOTERS)).isEmpty();
+        assertThat(CandidateSelector.select(Set.of("b"), one, VOTERS))
                 .as("one of two has no majority")
                 .isEmpty();
     }
 
     private static Optional<String> heir(Claim b, Claim c) {
-        return CandidateSelector.select(Set.of("b", "c"), Map.of("b", b, "c", c), SEATS);
+        return CandidateSelector.select(Set.of("b", "c"), Map.of("b", b, "c", c), VOTERS);
     }
 }

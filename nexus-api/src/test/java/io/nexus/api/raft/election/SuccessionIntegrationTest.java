@@ -76,7 +76,7 @@ class SuccessionIntegrationTest {
         }
     }
 
-    /** With a pre-vote from then on: repeated without one, it would unseat whomever the others follow. */
+    /** With a pre-vote from then on: repeated without one, it would depose whomever the others follow. */
     @Test
     void heirWhomNobodyAnswers_standsOnce() throws Exception {
         try (TestCluster cluster = cluster("2s", "3s")) {
@@ -104,8 +104,9 @@ class SuccessionIntegrationTest {
     }
 
     private TestCluster cluster(String timeoutMin, String timeoutMax) throws Exception {
-        List<String> seats = List.of("a", "b", "c");
-        TestCluster cluster = new TestCluster(directory, RaftTuning.DEFAULT, seats, Collections.nCopies(GROUPS, seats));
+        List<String> replicaSets = List.of("a", "b", "c");
+        TestCluster cluster =
+                new TestCluster(directory, RaftTuning.DEFAULT, replicaSets, Collections.nCopies(GROUPS, replicaSets));
         cluster.overrides().put("raft.server.rpc.timeout.min", timeoutMin);
         cluster.overrides().put("raft.server.rpc.timeout.max", timeoutMax);
         return cluster.found();

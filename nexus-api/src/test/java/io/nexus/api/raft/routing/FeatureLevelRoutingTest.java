@@ -14,7 +14,7 @@ import io.nexus.statemachine.command.RecordBackup;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
-import io.nexus.statemachine.model.NodeStanding;
+import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.Reason;
 import java.time.Duration;
 import java.util.List;
@@ -64,7 +64,7 @@ final class FeatureLevelRoutingTest {
     @Test
     void readsAndMembershipChanges_passAtLevelZero() {
         submit(new Command.FindPool("p1"));
-        submit(new Command.MarkNode("b", NodeStanding.ACTIVE, NodeStanding.REMOVED));
+        submit(new Command.MarkNode("b", MembershipState.ACTIVE, MembershipState.REMOVED));
         submit(new Command.RaiseFeatureLevel(FeatureLevel.HIGHEST, List.of("a")));
 
         assertThat(log.proposals()).hasSize(3);

@@ -31,11 +31,11 @@ import org.junit.jupiter.api.Timeout;
 class RoutedCommandsTest {
     private static final Duration LONG = Duration.ofSeconds(30);
     private static final Duration SHORT = Duration.ofMillis(2_000);
-    private static final List<String> SEATS = List.of("a", "b");
+    private static final List<String> VOTERS = List.of("a", "b");
 
-    private final RoutingNode a = new RoutingNode("a", SEATS);
-    private final RoutingNode b = new RoutingNode("b", SEATS);
-    private final RoutingNode c = new RoutingNode("c", SEATS);
+    private final RoutingNode a = new RoutingNode("a", VOTERS);
+    private final RoutingNode b = new RoutingNode("b", VOTERS);
+    private final RoutingNode c = new RoutingNode("c", VOTERS);
     private final FakeLog logA = new FakeLog();
     private final FakeLog logB = new FakeLog();
 
@@ -79,7 +79,7 @@ class RoutedCommandsTest {
     }
 
     @Test
-    void submit_onNodeWithoutSeat_findsOwnerThroughMembers() throws Exception {
+    void submit_onNodeWithoutReplica_findsOwnerThroughMembers() throws Exception {
         logA.answering();
 
         assertThat(answer(c.submit(1, LONG))).isEqualTo("1@1");
@@ -340,7 +340,7 @@ class RoutedCommandsTest {
 
     @Test
     void forward_otherCluster_isRefused() throws Exception {
-        try (RoutingNode stranger = new RoutingNode("x", SEATS, "another").start()) {
+        try (RoutingNode stranger = new RoutingNode("x", VOTERS, "another").start()) {
             RoutingNode.connect(stranger, a);
             stranger.knowOwner(1, "a");
 

@@ -65,21 +65,22 @@ final class RoutingNode implements AutoCloseable, RaftGroupView, Peers {
     private final Server server;
     private volatile Runnable beforeLeaderLookup = () -> {};
 
-    RoutingNode(String id, List<String> seats) {
-        this(id, seats, CLUSTER);
+    RoutingNode(String id, List<String> replicaSets) {
+        this(id, replicaSets, CLUSTER);
     }
 
-    RoutingNode(String id, List<String> seats, String clusterId) {
-        this(id, seats, clusterId, BATCHING);
+    RoutingNode(String id, List<String> replicaSets, String clusterId) {
+        this(id, replicaSets, clusterId, BATCHING);
     }
 
-    RoutingNode(String id, List<String> seats, String clusterId, SegmentBatcher.Limits batching) {
+    RoutingNode(String id, List<String> replicaSets, String clusterId, SegmentBatcher.Limits batching) {
         this.id = id;
         ConsensusMetrics metrics = new ConsensusMetrics(meters);
         batchers = new SegmentBatchers(TimestampSource.of(InstantSource.system()), batching, metrics);
         pauses = new PauseGuard(PAUSES, metrics);
         links = new ForwardLinks(this, clusterId, forwarder, FORWARDING, metrics);
-        List<String> others = seats.stream().filter(seat -> !seat.equals(id)).toList();
+        List<String> others =
+                replicaSets.stream().filter(replica -> !replica.equals(id)).toList();
         router = new LeaderCommandRouter(
                 new LeaderCommandRouter.Routes(id, this, hints, segment -> others, batchers, links, pauses),
                 new RoutingProblems(name -> name, segment -> null),

@@ -51,9 +51,9 @@ class RecordFreshnessTest {
         assertAge(0);
     }
 
-    /** Who joined may have written since the roster was known to be without it, and not before. */
+    /** Who joined may have written since the member list was known to be without it, and not before. */
     @Test
-    void memberThatIsNew_isAsOldAsTheRosterWithoutIt() {
+    void memberThatIsNew_isAsOldAsTheMemberListWithoutIt() {
         freshness.updateMembers(Set.of(), ago(30_000));
         freshness.updateMembers(Set.of("a"), ago(10_000));
         freshness.update(VersionVector.EMPTY, true);

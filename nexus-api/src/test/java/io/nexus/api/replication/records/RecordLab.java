@@ -54,7 +54,7 @@ final class RecordLab {
         return "00000000-0000-4000-8000-00000000000" + number;
     }
 
-    /** Adds a node to the roster, or starts it again on what its disk has. */
+    /** Adds a node to the member list, or starts it again on what its disk has. */
     Node start(int number) throws IOException {
         Node node = new Node(id(number));
         nodes.put(node.id, node);

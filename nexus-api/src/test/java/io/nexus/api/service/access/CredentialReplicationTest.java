@@ -158,7 +158,7 @@ final class CredentialReplicationTest {
         @Override
         public ClusterPlan plan() {
             ClusterPlan alone = LocalCluster.plan();
-            return alone.next(List.of(alone.nodes().get(0), node("lagging"), node("down")), alone.seats());
+            return alone.next(List.of(alone.nodes().get(0), node("lagging"), node("down")), alone.votersBySegment());
         }
 
         private static NodeEntry node(String name) {

@@ -13,13 +13,13 @@ import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolTerms;
-import io.nexus.statemachine.rows.SeatKeys;
+import io.nexus.statemachine.rows.BindingKeys;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Claims of seats that are gone are forgotten, and no others. */
+/** Claims of bindings that are gone are forgotten, and no others. */
 final class ClaimSweepTest {
     private static final long HOLD_SECONDS = 3_600;
     private static final long LATER = BindingSweeper.RETENTION_NANOS;
@@ -62,7 +62,9 @@ final class ClaimSweepTest {
         int[] count = {0};
         nexus.store
                 .segment(group.home())
-                .scan(SeatKeys.group(group.instance()), (key, value) -> count[0] += SeatKeys.isSeat(key) ? 1 : 0);
+                .scan(
+                        BindingKeys.group(group.instance()),
+                        (key, value) -> count[0] += BindingKeys.isBinding(key) ? 1 : 0);
         return count[0];
     }
 

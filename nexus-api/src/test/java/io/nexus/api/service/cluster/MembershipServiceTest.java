@@ -15,8 +15,8 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
-import io.nexus.statemachine.model.NodeStanding;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -32,10 +32,10 @@ class MembershipServiceTest {
             NodeEntry first = one.nodes().get(0);
             NodeEntry dead = new NodeEntry("dead", "nexus-1", "g:9002", "g:9003", "g:9000", "g:9001");
             ClusterPlan both = new ClusterPlan(
-                    2, one.clusterId(), List.of(first, dead), LocalCluster.SEGMENTS, 42, 1, 150, one.seats());
+                    2, one.clusterId(), List.of(first, dead), LocalCluster.SEGMENTS, 42, 1, 150, one.votersBySegment());
             MembershipService membership = new MembershipService(
                     new WithRemovedNode(
-                            LocalCluster.NODE, both, ClusterChanges.NONE.with("dead", NodeStanding.REMOVED)),
+                            LocalCluster.NODE, both, ClusterChanges.NONE.with("dead", MembershipState.REMOVED)),
                     cluster.router,
                     ReplicationFactor.fixed(3),
                     () -> Instant.ofEpochMilli(cluster.clockMillis.get()),
@@ -85,7 +85,14 @@ class MembershipServiceTest {
                     .submit(0, 2, new Command.AdmitNode(second, JoinTokens.hash(token)), LocalCluster.deadlineNanos())
                     .join();
             ClusterPlan both = new ClusterPlan(
-                    2, one.clusterId(), List.of(first, second), LocalCluster.SEGMENTS, 42, 1, 150, one.seats());
+                    2,
+                    one.clusterId(),
+                    List.of(first, second),
+                    LocalCluster.SEGMENTS,
+                    42,
+                    1,
+                    150,
+                    one.votersBySegment());
             MembershipService membership = new MembershipService(
                     new SteadyCluster(LocalCluster.NODE, both),
                     cluster.router,
@@ -97,7 +104,7 @@ class MembershipServiceTest {
                             .leave("nexus-1", false, Idempotency.NONE, LocalCluster.deadline())
                             .join()
                             .state())
-                    .isEqualTo(NodeStanding.LEAVING);
+                    .isEqualTo(MembershipState.LEAVING);
         }
     }
 }

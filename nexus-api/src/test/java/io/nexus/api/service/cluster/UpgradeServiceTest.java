@@ -14,8 +14,8 @@ import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
-import io.nexus.statemachine.model.NodeStanding;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -90,7 +90,7 @@ final class UpgradeServiceTest {
     @Test
     void finalize_doesNotWaitForANodeThatWasRemovedAsDead() {
         down.add("n3");
-        changes = changes.with("n3", NodeStanding.REMOVED);
+        changes = changes.with("n3", MembershipState.REMOVED);
 
         assertThat(upgrades.finalizeUpgrade(LocalCluster.deadline()).join()).isTrue();
     }

@@ -137,7 +137,7 @@ public final class Lab implements AutoCloseable {
         return new LabNode(number, process, new Operator(command, environment), disk, clock);
     }
 
-    /** What an operator keeps up to date: a node that lost its disk asks those on the list for its seats. */
+    /** What an operator keeps up to date: a node that lost its disk asks those on the list for its replicas. */
     private void tellPeers() {
         List<String> peers =
                 nodes.stream().map(node -> network.peer(node.number())).toList();

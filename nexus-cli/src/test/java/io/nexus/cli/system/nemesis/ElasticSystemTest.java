@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * One node grows to five and shrinks to three, as an operator does it, while somebody allocates from each segment: for
- * how long a segment gives nothing when its seats move. Figures, for a machine that does nothing else.
+ * how long a segment gives nothing when its replicas move. Figures, for a machine that does nothing else.
  * {@code mvn -Psystem -Dit.test=ElasticSystemTest -Dnexus.elastic.rate=100 verify}.
  */
 @EnabledIfSystemProperty(named = "nexus.elastic.rate", matches = "\\d+", disabledReason = "figures, made by hand")
@@ -118,13 +118,13 @@ class ElasticSystemTest {
     private void awaitSettled(NodeProcess asked, int size, SegmentLoad load) {
         boolean settled = Scene.await(SETTLED, () -> {
             try {
-                return Roster.isSettled(LocalCluster.status(asked), size);
+                return MembershipOperator.isSettled(LocalCluster.status(asked), size);
             } catch (CompletionException e) {
                 return false; // busy for a moment
             }
         });
-        assertThat(settled).as("%d nodes have their seats", size).isTrue();
-        say(size + " nodes have their seats; longest time without an allocation of a segment so far "
+        assertThat(settled).as("%d nodes have their replicas", size).isTrue();
+        say(size + " nodes have their replicas; longest time without an allocation of a segment so far "
                 + load.longestMillis() + " ms");
     }
 

@@ -69,7 +69,7 @@ record Fault(
     }
 
     enum Layer {
-        /** Always the first of two: the other one comes while seats move. */
+        /** Always the first of two: the other one comes while replicas move. */
         MEMBERSHIP,
         PROCESS,
         NETWORK,

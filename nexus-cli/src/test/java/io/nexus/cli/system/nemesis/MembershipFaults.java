@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Nodes that come, go and are drained as docs/operations/membership.md tells it: no faults, until something happens meanwhile. */
 final class MembershipFaults {
-    /** The promise for each seat that moves, when nothing else is wrong. */
+    /** The promise for each replica that moves, when nothing else is wrong. */
     private static final Duration MOVE = Duration.ofSeconds(2);
-    /** A node dies while seats move: an election. */
+    /** A node dies while replicas move: an election. */
     private static final Duration ELECTION = Duration.ofSeconds(5);
 
     private static final int KILLS = 3;
@@ -45,56 +45,56 @@ final class MembershipFaults {
         private @Nullable LabNode leaving;
 
         void inject(Scene scene, LabNode victim) {
-            Roster roster = Roster.of(scene);
+            MembershipOperator membership = MembershipOperator.of(scene);
             int nodes = scene.lab().size() + 1;
-            roster.join();
-            if (roster.scene().random().nextBoolean()) {
-                roster.awaitSettled(nodes);
-                leaving = roster.any(node -> node != victim);
-                roster.leave(leaving);
+            membership.join();
+            if (membership.scene().random().nextBoolean()) {
+                membership.awaitSettled(nodes);
+                leaving = membership.any(node -> node != victim);
+                membership.leave(leaving);
             }
-            roster.awaitMove(leaving == null ? nodes : nodes - 1, leaving);
-            scene.say("  on their way: " + roster.moves());
+            membership.awaitMove(leaving == null ? nodes : nodes - 1, leaving);
+            scene.say("  on their way: " + membership.moves());
         }
 
         void heal(Scene scene, LabNode victim) {
-            Roster roster = Roster.of(scene);
+            MembershipOperator membership = MembershipOperator.of(scene);
             LabNode goes = leaving;
             if (goes == null) {
-                roster.awaitSettled(scene.lab().size());
-                goes = roster.any(node -> true);
-                roster.leave(goes);
+                membership.awaitSettled(scene.lab().size());
+                goes = membership.any(node -> true);
+                membership.leave(goes);
             }
             leaving = null;
-            roster.seeOff(goes);
-            roster.awaitSettled(scene.lab().size());
+            membership.seeOff(goes);
+            membership.awaitSettled(scene.lab().size());
         }
     }
 
     private static void killMeanwhile(Scene scene, LabNode victim) {
-        Roster roster = Roster.of(scene);
+        MembershipOperator membership = MembershipOperator.of(scene);
         int nodes = scene.lab().size();
-        roster.join();
-        killSome(roster, nodes + 1, null);
-        roster.awaitSettled(nodes + 1);
-        LabNode leaving = roster.any(node -> true);
-        roster.leave(leaving);
-        killSome(roster, nodes, leaving);
-        roster.seeOff(leaving);
-        roster.awaitSettled(nodes);
+        membership.join();
+        killSome(membership, nodes + 1, null);
+        membership.awaitSettled(nodes + 1);
+        LabNode leaving = membership.any(node -> true);
+        membership.leave(leaving);
+        killSome(membership, nodes, leaving);
+        membership.seeOff(leaving);
+        membership.awaitSettled(nodes);
     }
 
     /** One after the other, so that never two are away. Who was killed on its way out may be gone when it is back. */
-    private static void killSome(Roster roster, int nodes, @Nullable LabNode leaving) {
-        Scene scene = roster.scene();
-        for (int i = 0; i < KILLS && roster.awaitMove(nodes, leaving); i++) {
-            LabNode victim = roster.any(node -> true);
-            scene.say("  kill -9 of " + victim.name() + ", on their way: " + roster.moves());
+    private static void killSome(MembershipOperator membership, int nodes, @Nullable LabNode leaving) {
+        Scene scene = membership.scene();
+        for (int i = 0; i < KILLS && membership.awaitMove(nodes, leaving); i++) {
+            LabNode victim = membership.any(node -> true);
+            scene.say("  kill -9 of " + victim.name() + ", on their way: " + membership.moves());
             victim.process().kill();
             scene.letLoadRun(scene.random().nextInt(3000));
             victim.process().start();
             if (victim == leaving) {
-                roster.awaitBackOrGone(victim);
+                membership.awaitBackOrGone(victim);
             } else {
                 scene.bringBack(victim);
             }
@@ -102,18 +102,18 @@ final class MembershipFaults {
     }
 
     private static void replace(Scene scene, LabNode victim) {
-        Roster roster = Roster.of(scene);
+        MembershipOperator membership = MembershipOperator.of(scene);
         int nodes = scene.lab().size();
         victim.process().kill();
         boolean newcomerFirst = scene.random().nextBoolean();
         if (newcomerFirst) {
-            roster.join();
+            membership.join();
         }
-        roster.bury(victim);
+        membership.bury(victim);
         if (!newcomerFirst) {
-            roster.join();
+            membership.join();
         }
-        roster.awaitSettled(nodes);
+        membership.awaitSettled(nodes);
     }
 
     /** The rolling restart as it is written down. Nobody may notice: what clients ask is answered in their time. */
@@ -127,7 +127,7 @@ final class MembershipFaults {
                     .isTrue();
             node.process().start();
             node.operator().succeed("status", "--wait", "120", "-s", server);
-            scene.awaitSeats(node);
+            scene.awaitReplicas(node);
             node.operator().succeed("drain", node.name(), "--undo", "-s", server);
         }
         assertThat(scene.load().unansweredWrites() - before)

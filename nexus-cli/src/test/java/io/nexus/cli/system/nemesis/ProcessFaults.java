@@ -106,7 +106,7 @@ final class ProcessFaults {
             String given = allocateElsewhere(scene, victim, subscriber);
             victim.process().resume();
             readAtOnce(scene, victim, subscriber, given);
-            scene.awaitSeats(victim);
+            scene.awaitReplicas(victim);
             try (LateRelease release = late) {
                 if (release != null) {
                     assertThat(release.stillHeld(scene.client()))

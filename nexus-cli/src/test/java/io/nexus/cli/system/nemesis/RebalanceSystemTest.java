@@ -78,11 +78,11 @@ class RebalanceSystemTest {
                     status -> status.getNodesList().stream()
                             .anyMatch(node -> node.getName().equals("n4")
                                     && node.getStanding().equals("ACTIVE")));
-            long balanced = await(start, status -> Roster.isSettled(status, 4));
+            long balanced = await(start, status -> MembershipOperator.isSettled(status, 4));
             stopped.set(true);
             System.out.printf(
                     Locale.ROOT,
-                    "[rebalance] %,d allocations, from 3 to 4 nodes: copied after %.1f s, its share of the seats after"
+                    "[rebalance] %,d allocations, from 3 to 4 nodes: copied after %.1f s, its share of the replicas after"
                             + " %.1f s; meanwhile %s%n",
                     ALLOCATIONS,
                     copied / 1e9,

@@ -76,19 +76,19 @@ record Scene(Lab lab, Workload load, String pool, Random random, Report report, 
         if (!node.process().running()) {
             node.process().start();
         }
-        awaitSeats(node);
+        awaitReplicas(node);
     }
 
-    void awaitSeats(LabNode node) {
+    void awaitReplicas(LabNode node) {
         lab.cluster().awaitReady(node.process(), READY);
-        if (!await(READY, () -> hasItsSeats(node))) {
+        if (!await(READY, () -> hasItsReplicas(node))) {
             throw new AssertionError(node.name() + " is not a live member again; see "
                     + node.process().log());
         }
     }
 
-    /** With more nodes than members it has a seat in some segments and follows the others. */
-    static boolean hasItsSeats(LabNode node) {
+    /** With more nodes than members it has a replica in some segments and follows the others. */
+    static boolean hasItsReplicas(LabNode node) {
         try {
             StatusResponse status = LocalCluster.status(node.process());
             return status.getSegmentsList().stream()

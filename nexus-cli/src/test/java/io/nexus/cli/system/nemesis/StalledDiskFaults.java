@@ -121,7 +121,7 @@ final class StalledDiskFaults {
                         victim.name(), victim.process().log())
                 .isTrue();
         victim.drive().heal();
-        scene.awaitSeats(victim);
+        scene.awaitReplicas(victim);
         HealthProbe health = new HealthProbe(scene.lab());
         if (!Scene.await(Patience.of(REACTION), () -> health.signals(victim).showHealth())) {
             scene.report()

@@ -131,7 +131,7 @@ final class ZeroedSectorFaults {
     }
 
     private static void wipeIfRefused(Scene scene, LabNode victim) {
-        Scene.await(Scene.READY, () -> !victim.process().running() || Scene.hasItsSeats(victim));
+        Scene.await(Scene.READY, () -> !victim.process().running() || Scene.hasItsReplicas(victim));
         boolean refused = !victim.process().running();
         scene.report().tally("zeroed sectors with which the node " + (refused ? "refused to start" : "started"), 1);
         if (refused) {

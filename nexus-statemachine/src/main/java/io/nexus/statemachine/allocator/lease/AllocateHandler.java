@@ -293,7 +293,7 @@ public final class AllocateHandler {
                 pool,
                 toSelectorRequest(request, transaction.subscribers().findIncludingHold(pool, request.holder), pool, 0));
         return selection instanceof AddressSelector.Selected selected
-                ? new Outcome.Foreseen(selected.prospect(), pool.plan().prefix(selected.unit()))
+                ? new Outcome.Predicted(selected.prospect(), pool.plan().prefix(selected.unit()))
                 : ((AddressSelector.NotSelected) selection).rejection();
     }
 

@@ -9,18 +9,18 @@ import io.nexus.statemachine.allocator.state.LeaseClaims;
 import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.allocator.state.Rejections;
 import io.nexus.statemachine.allocator.state.UnitState;
+import io.nexus.statemachine.command.BindingCommand;
+import io.nexus.statemachine.command.BindingCommand.ClaimBinding;
+import io.nexus.statemachine.command.BindingCommand.ForgetClaim;
+import io.nexus.statemachine.command.BindingCommand.GroupView;
+import io.nexus.statemachine.command.BindingCommand.Holding;
+import io.nexus.statemachine.command.BindingCommand.KeepBinding;
+import io.nexus.statemachine.command.BindingCommand.TakeBinding;
+import io.nexus.statemachine.command.BindingCommand.WithdrawOffer;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Accepted;
 import io.nexus.statemachine.command.Outcome.Rejected;
-import io.nexus.statemachine.command.SeatCommand;
-import io.nexus.statemachine.command.SeatCommand.ClaimSeat;
-import io.nexus.statemachine.command.SeatCommand.ForgetClaim;
-import io.nexus.statemachine.command.SeatCommand.GroupView;
-import io.nexus.statemachine.command.SeatCommand.Holding;
-import io.nexus.statemachine.command.SeatCommand.KeepSeat;
-import io.nexus.statemachine.command.SeatCommand.LeaveSeat;
-import io.nexus.statemachine.command.SeatCommand.TakeSeat;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Claim;
@@ -37,14 +37,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies {@link SeatCommand}s, which ensure that a subscriber has at most one binding in a pool group whose pools lie
+ * Applies {@link BindingCommand}s, which ensure that a subscriber has at most one binding in a pool group whose pools lie
  * in several segments. The binding is the subscriber's allocation in a pool of the group's home segment or, failing
  * that, a claim that the home segment stores for an allocation in another segment.
  *
  * <p>Four rules make this safe:
  *
  * <ul>
- *   <li>The home segment's log orders TakeSeat and ClaimSeat, so the later of two concurrent commands sees the earlier.
+ *   <li>The home segment's log orders TakeBinding and ClaimBinding, so the later of two concurrent commands sees the earlier.
  *   <li>An allocation in another segment is only an offer until it is claimed, and expires if it never is.
  *   <li>A caller replaces a claim only after the pool's own log has shown that the claimed allocation ended. That is
  *       final, because a generation is never reused.
@@ -85,17 +85,17 @@ public final class PoolGroupBindingHandler {
         this.releaseHandler = releaseHandler;
     }
 
-    public Outcome apply(long commandId, SeatCommand command) {
-        if (command instanceof TakeSeat take) {
+    public Outcome apply(long commandId, BindingCommand command) {
+        if (command instanceof TakeBinding take) {
             Rejected outdated = checkRevision(take.group());
             return outdated == null ? take(commandId, take) : outdated;
-        } else if (command instanceof ClaimSeat claim) {
+        } else if (command instanceof ClaimBinding claim) {
             Rejected outdated = checkRevision(claim.group());
             return outdated == null ? claim(commandId, claim) : outdated;
-        } else if (command instanceof KeepSeat keep) {
+        } else if (command instanceof KeepBinding keep) {
             return keep(commandId, keep, pools.get(keep.instance()));
-        } else if (command instanceof LeaveSeat leave) {
-            return releaseHandler.withdraw(leave, pools.get(leave.instance()));
+        } else if (command instanceof WithdrawOffer withdrawal) {
+            return releaseHandler.withdraw(withdrawal, pools.get(withdrawal.instance()));
         }
         return forget((ForgetClaim) command);
     }
@@ -117,7 +117,7 @@ public final class PoolGroupBindingHandler {
 
     /* --------------- in the home segment --------------- */
 
-    private Outcome take(long commandId, TakeSeat take) {
+    private Outcome take(long commandId, TakeBinding take) {
         List<PoolState> localPools = localPools(take.group());
         PoolState pool = poolWithAllocation(localPools, take.holder());
         if (pool != null) {
@@ -146,7 +146,7 @@ public final class PoolGroupBindingHandler {
      * A reservation in the target pool precedes a hold in another pool. A node names a target in
      * another segment only if it has seen a reservation there.
      */
-    private boolean targetsReservation(TakeSeat take) {
+    private boolean targetsReservation(TakeBinding take) {
         if (take.target() == 0 || !transaction.rules().prefersReservation()) {
             return false;
         }
@@ -232,7 +232,7 @@ public final class PoolGroupBindingHandler {
         return null;
     }
 
-    private static boolean isElsewhere(PoolState pool, TakeSeat take) {
+    private static boolean isElsewhere(PoolState pool, TakeBinding take) {
         return take.requested() != null && pool.plan().unit(take.requested()).isEmpty();
     }
 
@@ -241,7 +241,7 @@ public final class PoolGroupBindingHandler {
                 transaction.subscribers().find(pool, holder), "the allocation of %s is missing", holder));
     }
 
-    private Outcome allocate(long commandId, TakeSeat take, PoolState pool) {
+    private Outcome allocate(long commandId, TakeBinding take, PoolState pool) {
         return take.isOffer()
                 ? allocateHandler.offer(
                         commandId,
@@ -266,7 +266,7 @@ public final class PoolGroupBindingHandler {
                         pool);
     }
 
-    private Outcome claim(long commandId, ClaimSeat claim) {
+    private Outcome claim(long commandId, ClaimBinding claim) {
         if (!claim.remembers()) {
             return claim(claim);
         }
@@ -304,7 +304,7 @@ public final class PoolGroupBindingHandler {
         return recorded instanceof RecentRow.Expired expired ? expired.ended() : null;
     }
 
-    private Outcome claim(ClaimSeat claim) {
+    private Outcome claim(ClaimBinding claim) {
         PoolState pool = poolWithAllocation(localPools(claim.group()), claim.holder());
         UnitState unitState = pool == null ? null : transaction.subscribers().find(pool, claim.holder());
         if (unitState != null) {
@@ -338,7 +338,7 @@ public final class PoolGroupBindingHandler {
 
     /* --------------- in another segment --------------- */
 
-    private Outcome keep(long commandId, KeepSeat keep, @Nullable PoolState pool) {
+    private Outcome keep(long commandId, KeepBinding keep, @Nullable PoolState pool) {
         if (pool == null) {
             return Rejections.unknownPool(keep.instance());
         }
@@ -368,7 +368,7 @@ public final class PoolGroupBindingHandler {
     }
 
     /** Extends the claimed allocation. An offer request extends only an offer; any other request also confirms it. */
-    private Outcome extend(long commandId, KeepSeat keep, UnitState unitState) {
+    private Outcome extend(long commandId, KeepBinding keep, UnitState unitState) {
         RecentRow.Entry recorded = deduplicator.find(commandId);
         boolean isOffer = unitState.row().stage().isOffer();
         boolean isRepetition = recorded instanceof RecentRow.Repeated repeated
@@ -403,7 +403,7 @@ public final class PoolGroupBindingHandler {
     }
 
     /** Gives the steps of one request the effect on the BNGs' claims that a single command has in a pool. */
-    private @Nullable Rejected grant(KeepSeat keep, UnitState lease, RequestedLease terms) {
+    private @Nullable Rejected grant(KeepBinding keep, UnitState lease, RequestedLease terms) {
         Attachment at = keep.attachment();
         if (!keep.isOffer() && keep.returnId() == 0) { // only an Allocate or Offer may return to a hold
             return renewHandler.grants().confirm(lease, terms, at);
@@ -429,7 +429,7 @@ public final class PoolGroupBindingHandler {
         return renewHandler.repeat(lease, terms, keep.isOffer(), at, keep.mac());
     }
 
-    private Outcome offer(long commandId, KeepSeat keep, PoolState pool) {
+    private Outcome offer(long commandId, KeepBinding keep, PoolState pool) {
         return allocateHandler.offer(
                 commandId,
                 new Command.Offer(

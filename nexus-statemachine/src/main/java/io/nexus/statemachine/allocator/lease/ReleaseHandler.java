@@ -11,6 +11,7 @@ import io.nexus.statemachine.allocator.state.Rejections;
 import io.nexus.statemachine.allocator.state.ReleasePolicy;
 import io.nexus.statemachine.allocator.state.UnitState;
 import io.nexus.statemachine.codec.ByteWriter;
+import io.nexus.statemachine.command.BindingCommand;
 import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command.Decline;
 import io.nexus.statemachine.command.Command.Expire;
@@ -18,7 +19,6 @@ import io.nexus.statemachine.command.Command.Release;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Accepted;
 import io.nexus.statemachine.command.ReleaseUnused;
-import io.nexus.statemachine.command.SeatCommand;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AllocPolicy;
 import io.nexus.statemachine.model.Allocation;
@@ -283,7 +283,7 @@ public final class ReleaseHandler {
     }
 
     /** Ends an offer early, with the same effect as its expiry. Any other allocation stays. */
-    Outcome withdraw(SeatCommand.LeaveSeat command, @Nullable PoolState pool) {
+    Outcome withdraw(BindingCommand.WithdrawOffer command, @Nullable PoolState pool) {
         UnitState unitState = pool == null || pool.isSealed()
                 ? null
                 : transaction.subscribers().find(pool, command.holder());

@@ -23,11 +23,11 @@ import io.nexus.statemachine.allocator.state.Rejections;
 import io.nexus.statemachine.allocator.state.RestoredPermanentLeases;
 import io.nexus.statemachine.allocator.state.SubscriberSearch;
 import io.nexus.statemachine.allocator.state.UnitState;
+import io.nexus.statemachine.command.BindingCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Accepted;
 import io.nexus.statemachine.command.Outcome.Rejected;
-import io.nexus.statemachine.command.SeatCommand;
 import io.nexus.statemachine.command.SessionCommand.Login;
 import io.nexus.statemachine.command.SessionCommand.RollBackLogin;
 import io.nexus.statemachine.model.AccessLine;
@@ -302,9 +302,9 @@ public final class LoginHandler {
         } else if (step instanceof Command.Offer offer) {
             return offer.attachment();
         }
-        return step instanceof SeatCommand.TakeSeat take
+        return step instanceof BindingCommand.TakeBinding take
                 ? take.attachment()
-                : ((SeatCommand.KeepSeat) step).attachment();
+                : ((BindingCommand.KeepBinding) step).attachment();
     }
 
     /**

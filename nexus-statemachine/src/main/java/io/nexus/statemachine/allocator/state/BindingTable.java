@@ -4,8 +4,8 @@ import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Identity;
-import io.nexus.statemachine.rows.SeatKeys;
-import io.nexus.statemachine.rows.SeatRow;
+import io.nexus.statemachine.rows.BindingKeys;
+import io.nexus.statemachine.rows.BindingRow;
 import io.nexus.statemachine.storage.RowUpdate;
 import io.nexus.statemachine.storage.Rows;
 import java.nio.ByteBuffer;
@@ -30,24 +30,24 @@ public final class BindingTable {
 
     /** Returns the latest revision of the pool group that this segment has seen, or 0. */
     public int revision(int group) {
-        byte[] row = get(SeatKeys.group(group));
+        byte[] row = get(BindingKeys.group(group));
         return row == null ? 0 : (int) new ByteReader(row).u32();
     }
 
     public void revision(int group, int revision) {
-        put(SeatKeys.group(group), new ByteWriter(4).u32(revision).toByteArray());
+        put(BindingKeys.group(group), new ByteWriter(4).u32(revision).toByteArray());
     }
 
     /** Returns the allocation in another segment that the subscriber has claimed as its binding, or null. */
     public @Nullable Allocation claimed(int group, Identity holder) {
-        byte[] row = get(SeatKeys.seat(group, holder));
-        Allocation claimed = row == null ? null : SeatRow.decode(row).claimed();
+        byte[] row = get(BindingKeys.binding(group, holder));
+        Allocation claimed = row == null ? null : BindingRow.decode(row).claimed();
         return claimed != null && claimed.holder().equals(holder) ? claimed : null;
     }
 
     /** Stores the subscriber's claim, or deletes it if the allocation is null. */
     public void claim(int group, Identity holder, @Nullable Allocation binding) {
-        put(SeatKeys.seat(group, holder), binding == null ? null : new SeatRow(binding).encode());
+        put(BindingKeys.binding(group, holder), binding == null ? null : new BindingRow(binding).encode());
     }
 
     private byte @Nullable [] get(byte[] key) {

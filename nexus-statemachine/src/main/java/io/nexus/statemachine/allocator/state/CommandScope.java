@@ -1,25 +1,25 @@
 package io.nexus.statemachine.allocator.state;
 
 import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.command.BindingCommand.ClaimBinding;
+import io.nexus.statemachine.command.BindingCommand.GroupView;
+import io.nexus.statemachine.command.BindingCommand.KeepBinding;
+import io.nexus.statemachine.command.BindingCommand.TakeBinding;
+import io.nexus.statemachine.command.BindingCommand.WithdrawOffer;
 import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Command.AdoptOrphans;
 import io.nexus.statemachine.command.Command.Allocate;
 import io.nexus.statemachine.command.Command.Confirm;
 import io.nexus.statemachine.command.Command.Decline;
+import io.nexus.statemachine.command.Command.DryRun;
 import io.nexus.statemachine.command.Command.Expire;
-import io.nexus.statemachine.command.Command.Foresee;
 import io.nexus.statemachine.command.Command.Offer;
 import io.nexus.statemachine.command.Command.Release;
 import io.nexus.statemachine.command.Command.Renew;
 import io.nexus.statemachine.command.Command.Reserve;
 import io.nexus.statemachine.command.Command.Unreserve;
 import io.nexus.statemachine.command.Reclaim;
-import io.nexus.statemachine.command.SeatCommand.ClaimSeat;
-import io.nexus.statemachine.command.SeatCommand.GroupView;
-import io.nexus.statemachine.command.SeatCommand.KeepSeat;
-import io.nexus.statemachine.command.SeatCommand.LeaveSeat;
-import io.nexus.statemachine.command.SeatCommand.TakeSeat;
 import io.nexus.statemachine.command.StaticCommand;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Orphan;
@@ -51,16 +51,16 @@ public record CommandScope(
 
     /** Returns the scopes of a command. A command that reads several pools has one scope for each. */
     public static List<CommandScope> allOf(Command command) {
-        if (command instanceof TakeSeat take) {
+        if (command instanceof TakeBinding take) {
             List<CommandScope> all = ofEach(take.group(), take.holder(), take.mac(), take.requested());
             all.add(of(take.target(), take.holder(), take.mac(), take.requested()));
             return all;
-        } else if (command instanceof ClaimSeat claim) {
+        } else if (command instanceof ClaimBinding claim) {
             return ofEach(claim.group(), claim.holder(), NO_MAC, null);
-        } else if (command instanceof KeepSeat keep) {
+        } else if (command instanceof KeepBinding keep) {
             return List.of(of(keep.instance(), keep.holder(), keep.mac(), null));
-        } else if (command instanceof LeaveSeat leave) {
-            return List.of(of(leave.instance(), leave.holder(), NO_MAC, null));
+        } else if (command instanceof WithdrawOffer withdrawal) {
+            return List.of(of(withdrawal.instance(), withdrawal.holder(), NO_MAC, null));
         } else if (command instanceof AdoptOrphans adopt) {
             return adopt.orphans().stream().map(CommandScope::of).toList();
         }
@@ -74,8 +74,8 @@ public record CommandScope(
     }
 
     private static CommandScope of(Command command) {
-        if (command instanceof Foresee foresee) {
-            return of(foresee.wish());
+        if (command instanceof DryRun dryRun) {
+            return of(dryRun.allocate());
         } else if (command instanceof Reclaim reclaim) {
             return of(reclaim.inUse());
         } else if (command instanceof Allocate allocate) {

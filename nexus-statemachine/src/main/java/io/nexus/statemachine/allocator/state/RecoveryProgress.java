@@ -1,11 +1,11 @@
 package io.nexus.statemachine.allocator.state;
 
+import io.nexus.statemachine.command.BindingCommand.KeepBinding;
+import io.nexus.statemachine.command.BindingCommand.TakeBinding;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Accepted;
 import io.nexus.statemachine.command.Outcome.Rejected;
-import io.nexus.statemachine.command.SeatCommand.KeepSeat;
-import io.nexus.statemachine.command.SeatCommand.TakeSeat;
 import io.nexus.statemachine.command.ShrinkPool;
 import io.nexus.statemachine.model.BlockLayout;
 import io.nexus.statemachine.model.Incarnation;
@@ -41,7 +41,7 @@ public final class RecoveryProgress {
             Command.Decline.class,
             Command.Renew.class,
             Command.Confirm.class,
-            KeepSeat.class);
+            KeepBinding.class);
 
     private final RestoreProgress restoreProgress = new RestoreProgress();
     private @Nullable RecoveryRow stored;
@@ -108,7 +108,7 @@ public final class RecoveryProgress {
                 || (SUBSCRIBER_COMMANDS.contains(command.getClass())
                         && hasNoAllocation(
                                 transaction, pools, CommandScope.allOf(command).get(0)))
-                || (command instanceof TakeSeat take && hasNoAllocation(transaction, pools, take));
+                || (command instanceof TakeBinding take && hasNoAllocation(transaction, pools, take));
         return mustWait ? recovering() : restoreProgress.rejection(command, transaction, pools);
     }
 
@@ -118,8 +118,8 @@ public final class RecoveryProgress {
         boolean beginsSession = command instanceof Command.Allocate
                 || command instanceof Command.Offer
                 || command instanceof Command.Confirm
-                || command instanceof TakeSeat
-                || command instanceof KeepSeat;
+                || command instanceof TakeBinding
+                || command instanceof KeepBinding;
         // Until the pool knows of the loss, it would take the release of an earlier session for proof.
         boolean endsSession = command instanceof Command.Release release
                 && (hasBngRole || !release.gateway().isEmpty());
@@ -140,7 +140,8 @@ public final class RecoveryProgress {
                 "The segment was rebuilt and is still recovering its allocations. Try again shortly.");
     }
 
-    private static boolean hasNoAllocation(BatchTransaction transaction, Map<Integer, PoolState> pools, TakeSeat take) {
+    private static boolean hasNoAllocation(
+            BatchTransaction transaction, Map<Integer, PoolState> pools, TakeBinding take) {
         for (int instance : take.group().locals()) {
             PoolState pool = pools.get(instance);
             if (pool != null && transaction.subscribers().find(pool, take.holder()) != null) {

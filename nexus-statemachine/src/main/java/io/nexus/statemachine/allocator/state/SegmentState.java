@@ -102,7 +102,7 @@ public final class SegmentState {
                     RowKeys.HISTORY_NOTE,
                     RowKeys.PAST_RESERVATION,
                     RowKeys.TABLE_PAGE,
-                    RowKeys.SEAT -> {} // no derived state
+                    RowKeys.GROUP_BINDING -> {} // no derived state
             case RowKeys.RECENT -> recent.add(RowKeys.seq(key), RecentRow.decode(value));
             case RowKeys.BNG -> {
                 guard.load(poolOf(key), BngRow.decode(value));

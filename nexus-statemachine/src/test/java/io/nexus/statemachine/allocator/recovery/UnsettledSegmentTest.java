@@ -10,11 +10,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.nexus.statemachine.allocator.TestSegment;
+import io.nexus.statemachine.command.BindingCommand.GroupView;
+import io.nexus.statemachine.command.BindingCommand.KeepBinding;
+import io.nexus.statemachine.command.BindingCommand.TakeBinding;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
-import io.nexus.statemachine.command.SeatCommand.GroupView;
-import io.nexus.statemachine.command.SeatCommand.KeepSeat;
-import io.nexus.statemachine.command.SeatCommand.TakeSeat;
 import io.nexus.statemachine.command.ShrinkPool;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.Allocation;
@@ -48,19 +48,19 @@ class UnsettledSegmentTest extends AdoptionFixture {
     }
 
     @Test
-    void untilItIsSettled_noSeatIsGivenInAGroup_either() {
+    void untilItIsSettled_noBindingIsGivenInAGroup_either() {
         Identity walter = Identity.of("walter");
         GroupView group = new GroupView(5, 1, List.of(1));
-        TakeSeat take = new TakeSeat(group, 1, false, walter, TestSegment.NO_MAC, null, null, 0, Attachment.NONE);
-        KeepSeat keep =
-                new KeepSeat(1, 1, true, 99, false, Identity.of("back"), TestSegment.NO_MAC, null, 0, Attachment.NONE);
+        TakeBinding take = new TakeBinding(group, 1, false, walter, TestSegment.NO_MAC, null, null, 0, Attachment.NONE);
+        KeepBinding keep = new KeepBinding(
+                1, 1, true, 99, false, Identity.of("back"), TestSegment.NO_MAC, null, 0, Attachment.NONE);
         segment.accepted(begin(true));
         segment.rejected(take, Reason.SEGMENT_RECOVERING);
         segment.rejected(keep, Reason.SEGMENT_RECOVERING);
         segment.accepted(adopt(true));
-        Allocation seat = segment.allocation(take);
+        Allocation binding = segment.allocation(take);
         segment.restart();
-        assertThat(segment.allocation(take).prefix()).isEqualTo(seat.prefix());
+        assertThat(segment.allocation(take).prefix()).isEqualTo(binding.prefix());
     }
 
     @Test

@@ -127,11 +127,11 @@ final class BlockTest {
         segment.accepted(new Command.Allocate(
                 1, Identity.of("jane"), NO_MAC, prefix("10.0.0.1/32"), null, 0, new Attachment("a", "")));
         login("john", "");
-        Outcome dryRun = segment.apply(new Command.Foresee(request("joe", "a")));
+        Outcome dryRun = segment.apply(new Command.DryRun(request("joe", "a")));
 
         assertThat(blocks()).isEmpty();
         assertThat(summary().outsideLeases()).isEqualTo(2);
-        assertThat(((Outcome.Foreseen) dryRun).prefix().address()).isEqualTo("10.0.0.4");
+        assertThat(((Outcome.Predicted) dryRun).prefix().address()).isEqualTo("10.0.0.4");
         assertThat(login("joe", "a")).isEqualTo("10.0.0.4");
     }
 

@@ -17,16 +17,16 @@ import io.nexus.statemachine.command.Outcome.Accepted;
 import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
-import io.nexus.statemachine.model.NodeStanding;
 import io.nexus.statemachine.model.Reason;
-import io.nexus.statemachine.model.SeatMove;
-import io.nexus.statemachine.model.SeatMove.Phase;
+import io.nexus.statemachine.model.ReplicaMove;
+import io.nexus.statemachine.model.ReplicaMove.Phase;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-final class RosterRulesTest {
+final class MembershipRulesTest {
     private final CatalogueFixture catalogue = CatalogueFixture.founded();
 
     /* --------------- coming in --------------- */
@@ -37,8 +37,8 @@ final class RosterRulesTest {
         AdmitNode admit = new AdmitNode(node("n4"), "t");
         accept(admit);
         assertThat(plan().nodes()).contains(node("n4"));
-        assertThat(plan().seats()).isEqualTo(PLAN.seats());
-        assertThat(changes().standing("n4")).isEqualTo(NodeStanding.JOINING);
+        assertThat(plan().votersBySegment()).isEqualTo(PLAN.votersBySegment());
+        assertThat(changes().standing("n4")).isEqualTo(MembershipState.JOINING);
         assertThat(catalogue.apply(admit)).as("the answer was lost").isEqualTo(Accepted.UNCHANGED);
         refuse(new AdmitNode(node("n5"), "t"), "was already used by node n4");
     }
@@ -77,38 +77,38 @@ final class RosterRulesTest {
 
     @Test
     void mark_drainAndUndo_areRemembered() {
-        accept(new MarkNode("n2", NodeStanding.ACTIVE, NodeStanding.DRAINING));
-        assertThat(changes().standing("n2")).isEqualTo(NodeStanding.DRAINING);
-        assertThat(catalogue.apply(new MarkNode("n2", NodeStanding.ACTIVE, NodeStanding.DRAINING)))
+        accept(new MarkNode("n2", MembershipState.ACTIVE, MembershipState.DRAINING));
+        assertThat(changes().standing("n2")).isEqualTo(MembershipState.DRAINING);
+        assertThat(catalogue.apply(new MarkNode("n2", MembershipState.ACTIVE, MembershipState.DRAINING)))
                 .isEqualTo(Accepted.UNCHANGED);
-        accept(new MarkNode("n2", NodeStanding.DRAINING, NodeStanding.ACTIVE));
+        accept(new MarkNode("n2", MembershipState.DRAINING, MembershipState.ACTIVE));
         assertThat(changes().standings()).isEmpty();
     }
 
     @Test
     void mark_lastThatStays_cannotLeave() {
-        accept(new MarkNode("n1", null, NodeStanding.LEAVING));
-        accept(new MarkNode("n2", null, NodeStanding.REMOVED));
-        refuse(new MarkNode("n3", null, NodeStanding.LEAVING), "the last node");
-        refuse(new MarkNode("n2", null, NodeStanding.ACTIVE), "cannot become");
-        refuse(new MarkNode("n1", NodeStanding.ACTIVE, NodeStanding.DRAINING), "is LEAVING, not ACTIVE");
+        accept(new MarkNode("n1", null, MembershipState.LEAVING));
+        accept(new MarkNode("n2", null, MembershipState.REMOVED));
+        refuse(new MarkNode("n3", null, MembershipState.LEAVING), "the last node");
+        refuse(new MarkNode("n2", null, MembershipState.ACTIVE), "cannot become");
+        refuse(new MarkNode("n1", MembershipState.ACTIVE, MembershipState.DRAINING), "is LEAVING, not ACTIVE");
     }
 
     @Test
-    void mark_gone_onlyWithoutSeats() {
-        accept(new MarkNode("n2", null, NodeStanding.LEAVING));
-        refuse(new MarkNode("n2", NodeStanding.LEAVING, null), "cannot be dropped");
+    void mark_gone_onlyWithoutReplicas() {
+        accept(new MarkNode("n2", null, MembershipState.LEAVING));
+        refuse(new MarkNode("n2", MembershipState.LEAVING, null), "cannot be dropped");
         accept(new BeginMove(1, 0, "n2", ""));
         accept(new AdvanceMove(1, Phase.SWITCH, false));
         accept(new AdvanceMove(1, Phase.RETIRE, false));
         accept(new BeginMove(2, 1, "n2", ""));
         accept(new AdvanceMove(2, Phase.SWITCH, false));
-        refuse(new MarkNode("n2", NodeStanding.LEAVING, null), "cannot be dropped");
+        refuse(new MarkNode("n2", MembershipState.LEAVING, null), "cannot be dropped");
         accept(new AdvanceMove(2, Phase.RETIRE, false));
-        accept(new MarkNode("n2", NodeStanding.LEAVING, null));
+        accept(new MarkNode("n2", MembershipState.LEAVING, null));
         assertThat(plan().names("n2")).isFalse();
         assertThat(changes().standings()).isEmpty();
-        assertThat(catalogue.apply(new MarkNode("n2", NodeStanding.LEAVING, null)))
+        assertThat(catalogue.apply(new MarkNode("n2", MembershipState.LEAVING, null)))
                 .isEqualTo(Accepted.UNCHANGED);
     }
 
@@ -117,10 +117,10 @@ final class RosterRulesTest {
     @Test
     void move_throughItsPhases_changesThePlanInTheSecond() {
         accept(new BeginMove(1, 2, "n1", "n2"));
-        assertThat(changes().moves()).containsExactly(new SeatMove(1, 2, "n1", "n2", Phase.PREPARE, 1000));
+        assertThat(changes().moves()).containsExactly(new ReplicaMove(1, 2, "n1", "n2", Phase.PREPARE, 1000));
         assertThat(plan()).isEqualTo(PLAN);
         accept(new AdvanceMove(1, Phase.PREPARE, false));
-        assertThat(plan().seats().get(2)).containsExactly("n3", "n2");
+        assertThat(plan().votersBySegment().get(2)).containsExactly("n3", "n2");
         assertThat(catalogue.apply(new AdvanceMove(1, Phase.PREPARE, false)))
                 .as("proposed again")
                 .isEqualTo(Accepted.UNCHANGED);
@@ -135,7 +135,7 @@ final class RosterRulesTest {
     void move_thatGrows_endsWithTheSwitch() {
         accept(new BeginMove(1, 2, "", "n2"));
         accept(new AdvanceMove(1, Phase.PREPARE, false));
-        assertThat(plan().seats().get(2)).containsExactly("n3", "n1", "n2");
+        assertThat(plan().votersBySegment().get(2)).containsExactly("n3", "n1", "n2");
         accept(new AdvanceMove(1, Phase.SWITCH, false));
         assertThat(changes().moves()).isEmpty();
     }
@@ -150,12 +150,12 @@ final class RosterRulesTest {
         accept(new AdvanceMove(2, Phase.PREPARE, false));
         accept(new AdvanceMove(2, Phase.SWITCH, true));
         assertThat(changes().moves()).isEmpty();
-        assertThat(plan().seats()).as("the members as they still are").isEqualTo(PLAN.seats());
+        assertThat(plan().votersBySegment()).as("the members as they still are").isEqualTo(PLAN.votersBySegment());
         accept(new BeginMove(3, 2, "n1", "n2"));
         accept(new AdvanceMove(3, Phase.PREPARE, false));
         accept(new AdvanceMove(3, Phase.SWITCH, false));
         accept(new AdvanceMove(3, Phase.RETIRE, true));
-        assertThat(plan().seats()).isEqualTo(PLAN.seats());
+        assertThat(plan().votersBySegment()).isEqualTo(PLAN.votersBySegment());
         accept(new BeginMove(5, 2, "n1", ""));
         refuse(new AdvanceMove(4, Phase.SWITCH, true), "already dropped the replica");
     }
@@ -165,7 +165,7 @@ final class RosterRulesTest {
         accept(new IssueToken("t", 5_000));
         accept(new AdmitNode(node("n4"), "t"));
         refuse(new BeginMove(2, 1, "n1", "n4"), "cannot take a voting replica");
-        accept(new MarkNode("n4", NodeStanding.JOINING, NodeStanding.ACTIVE));
+        accept(new MarkNode("n4", MembershipState.JOINING, MembershipState.ACTIVE));
         refuse(new BeginMove(1, 1, "n1", "n4"), "The topology has changed");
         accept(new BeginMove(2, 1, "n1", "n4"));
         assertThat(catalogue.apply(new BeginMove(2, 1, "n1", "n4"))).isEqualTo(Accepted.UNCHANGED);
@@ -182,24 +182,24 @@ final class RosterRulesTest {
         accept(new Command.ReplaceNode("n2", node("n4")));
         assertThat(changes().moves().get(0).to()).isEqualTo("n4");
         accept(new AdvanceMove(1, Phase.PREPARE, false));
-        assertThat(plan().seats().get(2)).containsExactly("n3", "n4");
+        assertThat(plan().votersBySegment().get(2)).containsExactly("n3", "n4");
     }
 
     @Test
     void replace_aRemovedNode_letsTheNewOneStay() {
-        accept(new MarkNode("n2", null, NodeStanding.REMOVED));
-        accept(new MarkNode("n3", null, NodeStanding.DRAINING));
+        accept(new MarkNode("n2", null, MembershipState.REMOVED));
+        accept(new MarkNode("n3", null, MembershipState.DRAINING));
         accept(new Command.ReplaceNode("n2", node("n4")));
         accept(new Command.ReplaceNode("n3", node("n5")));
-        assertThat(changes().standing("n4")).isEqualTo(NodeStanding.ACTIVE);
-        assertThat(changes().standing("n5")).isEqualTo(NodeStanding.DRAINING);
+        assertThat(changes().standing("n4")).isEqualTo(MembershipState.ACTIVE);
+        assertThat(changes().standing("n5")).isEqualTo(MembershipState.DRAINING);
         assertThat(changes().standings()).containsOnlyKeys("n5");
     }
 
     @Test
     void prefer_aMember_isFirst() {
         accept(new PreferOwner(1, 0, "n3"));
-        assertThat(plan().seats().get(0)).containsExactly("n3", "n1", "n2");
+        assertThat(plan().votersBySegment().get(0)).containsExactly("n3", "n1", "n2");
         assertThat(catalogue.apply(new PreferOwner(2, 0, "n3"))).isEqualTo(Accepted.UNCHANGED);
         refuse(new PreferOwner(2, 2, "n2"), "The topology has changed");
     }

@@ -9,8 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands that give a subscriber at most one binding in a pool group whose pools lie in several segments. A seat in
- * these names is such a binding, and {@code owner} is the subscriber.
+ * Commands that give a subscriber at most one binding in a pool group whose pools lie in several segments.
  *
  * <p>The log of the group's home segment decides each binding. A binding is either an allocation in one of the home
  * segment's own pools, or a claim that the home segment stores for an allocation in another segment.
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * outdated list could overlook one of its pools. A home segment that was rebuilt may have lost claims; the subscriber's
  * next call recreates them from the pools' allocations.
  */
-public sealed interface SeatCommand extends Command.Further {
+public sealed interface BindingCommand extends Command.Extension {
     /**
      * The sender's view of a pool group.
      *
@@ -40,7 +39,7 @@ public sealed interface SeatCommand extends Command.Further {
      *     From feature level 3, a pool of another segment allocates nothing, not even that unit.
      */
     @SuppressWarnings("ArrayRecordComponent")
-    record TakeSeat(
+    record TakeBinding(
             GroupView group,
             int target,
             boolean isOffer,
@@ -50,7 +49,7 @@ public sealed interface SeatCommand extends Command.Further {
             @Nullable AllocType type,
             long ttlSeconds,
             Attachment attachment)
-            implements SeatCommand {
+            implements BindingCommand {
         /** Returns the same as {@link #owner()}. */
         public Identity holder() {
             return owner;
@@ -65,12 +64,12 @@ public sealed interface SeatCommand extends Command.Further {
      * @param next the new claim; null for none. If both are null, the command only reads the binding.
      * @param remembers records the command id, so that a late duplicate gets the same binding or learns that it ended
      */
-    record ClaimSeat(
+    record ClaimBinding(
             GroupView group,
             Identity owner,
             @Nullable Holding expected,
             @Nullable Allocation next,
-            boolean remembers) implements SeatCommand {
+            boolean remembers) implements BindingCommand {
         /** Returns the same as {@link #owner()}. */
         public Identity holder() {
             return owner;
@@ -95,7 +94,7 @@ public sealed interface SeatCommand extends Command.Further {
      *     it is claimed. From feature level 4, a request that has made the claimed offer itself passes that offer's id.
      */
     @SuppressWarnings("ArrayRecordComponent")
-    record KeepSeat(
+    record KeepBinding(
             int instance,
             int generation,
             boolean mayReturn,
@@ -106,7 +105,7 @@ public sealed interface SeatCommand extends Command.Further {
             @Nullable AllocType type,
             long ttlSeconds,
             Attachment attachment)
-            implements SeatCommand {
+            implements BindingCommand {
         /** Returns the same as {@link #owner()}. */
         public Identity holder() {
             return owner;
@@ -116,7 +115,7 @@ public sealed interface SeatCommand extends Command.Further {
     /**
      * Withdraws an offer that did not become a binding. A confirmed allocation stays. The pool's segment applies it.
      */
-    record LeaveSeat(int instance, Identity owner, int generation) implements SeatCommand {
+    record WithdrawOffer(int instance, Identity owner, int generation) implements BindingCommand {
         /** Returns the same as {@link #owner()}. */
         public Identity holder() {
             return owner;
@@ -124,7 +123,7 @@ public sealed interface SeatCommand extends Command.Further {
     }
 
     /** Deletes the expected claim after its allocation or its pool group has ended. The home segment applies it. */
-    record ForgetClaim(int group, Identity owner, Holding expected) implements SeatCommand {
+    record ForgetClaim(int group, Identity owner, Holding expected) implements BindingCommand {
         /** Returns the same as {@link #owner()}. */
         public Identity holder() {
             return owner;

@@ -19,7 +19,7 @@ import io.nexus.statemachine.codec.PlanCodec;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.NodeEntry;
-import io.nexus.statemachine.model.SeatMove;
+import io.nexus.statemachine.model.ReplicaMove;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,10 +29,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * A seat comes to a node while it looks at what it knew a moment before. The member that waits for it must stay: the
+ * A replica comes to a node while it looks at what it knew a moment before. The member that waits for it must stay: the
  * segment's owner may have taken it in already, and one that is made anew has forgotten its vote.
  */
-final class ArrivingSeatTest {
+final class ArrivingReplicaTest {
     private static final String SELF = "00000000-0000-0000-0000-000000000001";
     private static final int SEGMENT = 4;
     private static final long NOW = 1;
@@ -45,7 +45,7 @@ final class ArrivingSeatTest {
     private final List<String> done = new ArrayList<>();
     private Runnable meanwhile = () -> {};
 
-    /** Asked for the time when the plan is read and the seats are not yet. */
+    /** Asked for the time when the plan is read and the replicas are not yet. */
     private final FreshnessTracker freshness = new FreshnessTracker(self::position, () -> {
         meanwhile.run();
         return NOW;
@@ -54,18 +54,20 @@ final class ArrivingSeatTest {
     @Test
     void look_planNamesTheNewMemberMeanwhile_itStays() {
         ClusterPlan founding = TestPlans.plan(SELF, "n0:9002", 3);
-        ClusterPlan before = founding.reseated(
+        ClusterPlan before = founding.withVoters(
                 SEGMENT,
-                seats -> seats.stream().filter(node -> !node.equals(SELF)).toList());
-        ClusterChanges promised = ClusterChanges.NONE.begin(SEGMENT, "", SELF, SeatMove.Phase.PREPARE, NOW);
-        SeatMove move = promised.moves().get(0);
-        ClusterPlan after = before.reseated(SEGMENT, seats -> founding.seats().get(SEGMENT));
+                replicaSets ->
+                        replicaSets.stream().filter(node -> !node.equals(SELF)).toList());
+        ClusterChanges promised = ClusterChanges.NONE.begin(SEGMENT, "", SELF, ReplicaMove.Phase.PREPARE, NOW);
+        ReplicaMove move = promised.moves().get(0);
+        ClusterPlan after = before.withVoters(
+                SEGMENT, replicaSets -> founding.votersBySegment().get(SEGMENT));
         identity.joinRunningCluster(founding);
         identity.storeGroups(IntStream.rangeClosed(0, 12).boxed().toList());
         identity.markGroupsCreated();
         IntStream.rangeClosed(0, 12)
-                .forEach(segment ->
-                        groups.follows(segment, 5, null, founding.seats().get(segment)));
+                .forEach(segment -> groups.follows(
+                        segment, 5, null, founding.votersBySegment().get(segment)));
         store.planRow(before, 2);
         freshness.observe(0, 1, 2, NOW);
         ownerHasNotTakenItIn(founding.nodes().get(1).nodeId());
@@ -79,7 +81,7 @@ final class ArrivingSeatTest {
                 new Control(),
                 (segment, id, command, deadline) -> new CompletableFuture<>());
         keeper.reconcile();
-        meanwhile = () -> layout.onStep(step(after, promised.advanced(move.at(SeatMove.Phase.SWITCH))));
+        meanwhile = () -> layout.onStep(step(after, promised.advanced(move.at(ReplicaMove.Phase.SWITCH))));
         keeper.reconcile();
         keeper.reconcile();
         assertThat(done).isEmpty();

@@ -2,8 +2,8 @@ package io.nexus.api.cluster.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.cluster.KeptSeats;
 import io.nexus.api.cluster.PeerReport;
+import io.nexus.api.cluster.ReconcilerFixture;
 import io.nexus.api.cluster.TestPlans;
 import io.nexus.statemachine.model.NodeEntry;
 import java.util.ArrayList;
@@ -15,10 +15,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Seats of a founded cluster: taken, handed over and given up. */
-final class SeatKeeperTest extends KeptSeats {
+/** Replicas of a founded cluster: taken, handed over and given up. */
+final class ReplicaReconcilerTest extends ReconcilerFixture {
     @Test
-    void look_newSeat_createsAnEmptyMemberOnce() {
+    void look_newReplica_createsAnEmptyMemberOnce() {
         founded();
         hostAll(3);
         identity.storeGroups(
@@ -62,7 +62,7 @@ final class SeatKeeperTest extends KeptSeats {
         NodeEntry lost = founding.nodes().get(1);
         NodeEntry fresh = TestPlans.entry(lost.peerAddr());
         record(TestPlans.replaced(founding, lost.nodeId(), fresh), 2);
-        groups.leads(4, 6, SELF, founding.seats().get(4));
+        groups.leads(4, 6, SELF, founding.votersBySegment().get(4));
         watch.setPeers(List.of(fresh.nodeId(), founding.nodes().get(0).nodeId()));
         keeper.reconcile();
         assertThat(done).as("it was not heard of").isEmpty();
@@ -87,7 +87,7 @@ final class SeatKeeperTest extends KeptSeats {
         NodeEntry lost = founding.nodes().get(1);
         NodeEntry fresh = TestPlans.entry(lost.peerAddr());
         record(TestPlans.replaced(founding, lost.nodeId(), fresh), 2);
-        List<String> members = new ArrayList<>(founding.seats().get(4));
+        List<String> members = new ArrayList<>(founding.votersBySegment().get(4));
         members.add(fresh.nodeId());
         groups.leads(4, 6, SELF, members);
         watch.setPeers(List.of(fresh.nodeId(), founding.nodes().get(0).nodeId()));
@@ -112,15 +112,15 @@ final class SeatKeeperTest extends KeptSeats {
                 .map(NodeEntry::nodeId)
                 .sorted()
                 .toList();
-        List<List<String>> seats = new ArrayList<>(founding.seats());
-        seats.set(4, nodes.stream().map(NodeEntry::nodeId).toList());
-        record(TestPlans.next(founding, nodes, seats), 2);
+        List<List<String>> replicaSets = new ArrayList<>(founding.votersBySegment());
+        replicaSets.set(4, nodes.stream().map(NodeEntry::nodeId).toList());
+        record(TestPlans.next(founding, nodes, replicaSets), 2);
         groups.leads(
                 4,
                 6,
                 SELF,
                 Stream.concat(staying.stream(), Stream.of("lost-1", "lost-2")).toList());
-        watch.setPeers(seats.get(4));
+        watch.setPeers(replicaSets.get(4));
         fresh.forEach(node -> report(node, Set.of(4), Map.of()));
         reportCopy(staying.get(0), 4, true);
         reportCopy(staying.get(1), 4, false);
@@ -132,16 +132,16 @@ final class SeatKeeperTest extends KeptSeats {
     }
 
     @Test
-    void look_oneSeatMovesAndAnotherMemberIsLost_replacesTheLostOneFirst() {
+    void look_oneReplicaMovesAndAnotherMemberIsLost_replacesTheLostOneFirst() {
         founded();
         hostAll(-1);
         String moves = founding.nodes().get(0).nodeId();
         NodeEntry fresh = TestPlans.entry("m3:9002");
         List<NodeEntry> nodes = new ArrayList<>(founding.nodes());
         nodes.add(fresh);
-        List<List<String>> seats = new ArrayList<>(founding.seats());
-        seats.set(4, List.of(SELF, founding.nodes().get(1).nodeId(), fresh.nodeId()));
-        record(TestPlans.next(founding, nodes, seats), 2);
+        List<List<String>> replicaSets = new ArrayList<>(founding.votersBySegment());
+        replicaSets.set(4, List.of(SELF, founding.nodes().get(1).nodeId(), fresh.nodeId()));
+        record(TestPlans.next(founding, nodes, replicaSets), 2);
         groups.leads(4, 6, SELF, List.of(SELF, moves, "z-lost"));
         watch.setPeers(List.of(moves, fresh.nodeId()));
         reportCopy(moves, 4, true);
@@ -155,8 +155,8 @@ final class SeatKeeperTest extends KeptSeats {
         founded();
         hostAll(-1);
         String other = founding.nodes().get(1).nodeId();
-        reseat(4, List.of(founding.nodes().get(0).nodeId(), other));
-        groups.leads(4, 6, SELF, founding.seats().get(4));
+        assignVoters(4, List.of(founding.nodes().get(0).nodeId(), other));
+        groups.leads(4, 6, SELF, founding.votersBySegment().get(4));
         watch.setPeers(List.of(other));
         keeper.reconcile();
         assertThat(done).as("nobody is known to have the rows").isEmpty();
@@ -170,14 +170,14 @@ final class SeatKeeperTest extends KeptSeats {
         founded();
         hostAll(-1);
         NodeEntry other = founding.nodes().get(1);
-        reseat(4, List.of(SELF, other.nodeId()));
+        assignVoters(4, List.of(SELF, other.nodeId()));
         groups.leads(4, 6, SELF, List.of(SELF));
         watch.setPeers(List.of(other.nodeId()));
         report(other.nodeId(), Set.of(4), Map.of());
         keeper.reconcile();
         assertThat(done).containsExactly("add 4 " + other.nodeId());
         done.clear();
-        reseat(4, List.of(SELF));
+        assignVoters(4, List.of(SELF));
         groups.leads(4, 6, SELF, List.of(SELF, other.nodeId()));
         keeper.reconcile();
         assertThat(done).containsExactly("drop 4 " + other.nodeId());
@@ -197,7 +197,7 @@ final class SeatKeeperTest extends KeptSeats {
     void look_othersHaveAnOlderPlan_andDoNotKnowThisNodeYet_isNone() {
         founded();
         hostAll(-1);
-        record(TestPlans.next(founding, founding.nodes(), founding.seats()), 2);
+        record(TestPlans.next(founding, founding.nodes(), founding.votersBySegment()), 2);
         watch.setPeers(List.of(founding.nodes().get(1).nodeId()));
         watch.recordFailure(
                 founding.nodes().get(1).nodeId(), "node x is not in the roster of plan version 1: was it removed?");
@@ -210,7 +210,7 @@ final class SeatKeeperTest extends KeptSeats {
         founded();
         hostAll(-1);
         record(founding, 2);
-        groups.leads(4, 6, SELF, founding.seats().get(4));
+        groups.leads(4, 6, SELF, founding.votersBySegment().get(4));
         keeper.reconcile();
         assertThat(done).isEmpty();
         assertThat(keeper.problems()).isEmpty();
@@ -221,10 +221,13 @@ final class SeatKeeperTest extends KeptSeats {
         founded();
         hostAll(-1);
         String other = founding.nodes().get(1).nodeId();
-        List<List<String>> seats = new ArrayList<>(founding.seats());
-        seats.set(
-                4, seats.get(4).stream().filter(member -> !member.equals(SELF)).toList());
-        record(TestPlans.next(founding, founding.nodes(), seats), 2);
+        List<List<String>> replicaSets = new ArrayList<>(founding.votersBySegment());
+        replicaSets.set(
+                4,
+                replicaSets.get(4).stream()
+                        .filter(member -> !member.equals(SELF))
+                        .toList());
+        record(TestPlans.next(founding, founding.nodes(), replicaSets), 2);
         watch.setPeers(List.of(other));
         report(other, Set.of(4), Map.of(4, new PeerReport.Leadership(6, false, Set.of())));
         keeper.reconcile();
@@ -254,8 +257,8 @@ final class SeatKeeperTest extends KeptSeats {
         NodeEntry lost = founding.nodes().get(1);
         NodeEntry fresh = TestPlans.entry(lost.peerAddr());
         record(TestPlans.replaced(founding, lost.nodeId(), fresh), 2);
-        groups.leads(4, 6, SELF, founding.seats().get(4));
-        groups.leads(7, 6, SELF, founding.seats().get(7));
+        groups.leads(4, 6, SELF, founding.votersBySegment().get(4));
+        groups.leads(7, 6, SELF, founding.votersBySegment().get(7));
         watch.setPeers(List.of(fresh.nodeId(), founding.nodes().get(0).nodeId()));
         report(fresh.nodeId(), Set.of(4, 7), Map.of());
         PeerReport.Replica copy = new PeerReport.Replica(1, 7, true, null, 1);

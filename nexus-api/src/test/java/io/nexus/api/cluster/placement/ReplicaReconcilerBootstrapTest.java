@@ -2,7 +2,7 @@ package io.nexus.api.cluster.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.cluster.KeptSeats;
+import io.nexus.api.cluster.ReconcilerFixture;
 import io.nexus.api.cluster.TestPlans;
 import io.nexus.api.cluster.identity.BootstrapStage;
 import io.nexus.statemachine.command.Command;
@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** A node gets its first groups, and the cluster its first plan. */
-final class SeatKeeperFoundingTest extends KeptSeats {
+final class ReplicaReconcilerBootstrapTest extends ReconcilerFixture {
     /* --------------- new in the cluster --------------- */
 
     @Test
@@ -71,7 +71,7 @@ final class SeatKeeperFoundingTest extends KeptSeats {
     void look_leaderOfMetaGroupWithoutPlanRow_recordsTheFounding() {
         founded();
         hostAll(-1);
-        groups.leads(0, 1, SELF, founding.seats().get(0));
+        groups.leads(0, 1, SELF, founding.votersBySegment().get(0));
         keeper.reconcile();
         assertThat(commands).containsExactly(new Command.FoundCluster(founding));
         record(founding, 1);
@@ -85,7 +85,7 @@ final class SeatKeeperFoundingTest extends KeptSeats {
         founded();
         hostAll(-1);
         outcome = Outcome.Rejected.because(Reason.INVALID_FIELD, "another cluster");
-        groups.leads(0, 1, SELF, founding.seats().get(0));
+        groups.leads(0, 1, SELF, founding.votersBySegment().get(0));
         keeper.reconcile();
         assertThat(keeper.problems())
                 .singleElement()

@@ -1,7 +1,7 @@
 package io.nexus.statemachine.model;
 
 /**
- * The move of a segment's voting replica ("seat") from one node to another, as recorded by the meta group. A move
+ * The move of a segment's voting replica from one node to another, as recorded by the meta group. A move
  * without a source grows the Raft group, and a move without a target shrinks it.
  *
  * @param id identifies the move and is never reused
@@ -9,7 +9,7 @@ package io.nexus.statemachine.model;
  * @param to the target node id; empty if the group shrinks
  * @param beganMillis the start time, in the replicated state's clock
  */
-public record SeatMove(long id, int segment, String from, String to, Phase phase, long beganMillis) {
+public record ReplicaMove(long id, int segment, String from, String to, Phase phase, long beganMillis) {
 
     /** The progress of a move. Each phase can be repeated from its start. The codes are part of the durable format. */
     public enum Phase {
@@ -40,7 +40,7 @@ public record SeatMove(long id, int segment, String from, String to, Phase phase
         }
     }
 
-    public SeatMove {
+    public ReplicaMove {
         if (from.equals(to)) {
             throw new IllegalArgumentException("A replica cannot move from node '" + from + "' to itself");
         }
@@ -64,13 +64,13 @@ public record SeatMove(long id, int segment, String from, String to, Phase phase
         return from.equals(nodeId) || to.equals(nodeId);
     }
 
-    public SeatMove at(Phase next) {
-        return new SeatMove(id, segment, from, to, next, beganMillis);
+    public ReplicaMove at(Phase next) {
+        return new ReplicaMove(id, segment, from, to, next, beganMillis);
     }
 
     /** Returns this move with a replacement node substituted for the old one. */
-    public SeatMove renamed(String oldNodeId, String newNodeId) {
-        return new SeatMove(
+    public ReplicaMove renamed(String oldNodeId, String newNodeId) {
+        return new ReplicaMove(
                 id,
                 segment,
                 from.equals(oldNodeId) ? newNodeId : from,

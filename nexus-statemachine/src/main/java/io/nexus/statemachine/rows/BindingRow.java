@@ -7,7 +7,7 @@ import io.nexus.statemachine.model.Allocation;
 import java.nio.ByteBuffer;
 
 /**
- * Value of a SEAT row in a pool group's home segment. It binds a holder to an allocation in another segment, and stores
+ * Value of a GROUP_BINDING row in a pool group's home segment. It binds a holder to an allocation in another segment, and stores
  * that allocation as it was when the holder claimed it.
  *
  * <pre>
@@ -16,7 +16,7 @@ import java.nio.ByteBuffer;
  * +---------+---------------------------------------------+
  * </pre>
  */
-public record SeatRow(Allocation claimed) {
+public record BindingRow(Allocation claimed) {
     private static final int VERSION = 1;
 
     public byte[] encode() {
@@ -29,12 +29,12 @@ public record SeatRow(Allocation claimed) {
     /**
      * Decodes a row value, or throws {@link io.nexus.statemachine.codec.MalformedBytes} if the value is invalid.
      */
-    public static SeatRow decode(byte[] value) {
+    public static BindingRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();
         if (version != VERSION) {
             throw in.malformed("pool group binding row has unknown version " + version);
         }
-        return new SeatRow(AllocationCodec.decode(ByteBuffer.wrap(value, 1, value.length - 1)));
+        return new BindingRow(AllocationCodec.decode(ByteBuffer.wrap(value, 1, value.length - 1)));
     }
 }

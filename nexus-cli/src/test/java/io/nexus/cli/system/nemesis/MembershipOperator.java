@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** What an operator types so that nodes come and go, and what the cluster says of it. One thread. */
-record Roster(Scene scene) {
+record MembershipOperator(Scene scene) {
     private static final Duration SETTLED = Patience.ofSeconds(180);
     private static final Duration MOVING = Patience.ofSeconds(60);
     /** A node that was just killed is refused as long as the others may hear of it. */
@@ -26,10 +26,10 @@ record Roster(Scene scene) {
     private static final Duration CALL = Duration.ofSeconds(10);
     private static final int MEMBERS = 3;
 
-    /** With dice of its own: how often they are thrown depends on how long seats are on their way. */
-    static Roster of(Scene scene) {
+    /** With dice of its own: how often they are thrown depends on how long replicas are on their way. */
+    static MembershipOperator of(Scene scene) {
         Random dice = new Random(scene.random().nextLong());
-        return new Roster(new Scene(scene.lab(), scene.load(), scene.pool(), dice, scene.report()));
+        return new MembershipOperator(new Scene(scene.lab(), scene.load(), scene.pool(), dice, scene.report()));
     }
 
     /** A new node is on its way into the cluster when this returns. */
@@ -45,7 +45,7 @@ record Roster(Scene scene) {
         return newcomer;
     }
 
-    /** Begins; the node has its seats still. */
+    /** Begins; the node has its replicas still. */
     void leave(LabNode node) {
         scene.say("  " + node.name() + " leaves");
         String[] last = new String[1];
@@ -65,7 +65,7 @@ record Roster(Scene scene) {
                 .text();
     }
 
-    /** Waits until a node that leaves is off the roster; it is asked for a while longer, then its host is emptied. */
+    /** Waits until a node that leaves is no longer a member; it is asked for a while longer, then its host is emptied. */
     void seeOff(LabNode node) {
         String said = typeLeave(node, SETTLED.toSeconds());
         assertThat(Scene.await(SETTLED, () -> isGone(node)))
@@ -88,10 +88,10 @@ record Roster(Scene scene) {
                         && known.getStanding().equals(standing));
     }
 
-    /** Of a node that was killed on its way out: it has its last seats again, or the others need it no more. */
+    /** Of a node that was killed on its way out: it has its last replicas again, or the others need it no more. */
     void awaitBackOrGone(LabNode node) {
-        boolean over = Scene.await(SETTLED, () -> Scene.hasItsSeats(node) || isGone(node));
-        assertThat(over).as("%s is back or off the roster", node.name()).isTrue();
+        boolean over = Scene.await(SETTLED, () -> Scene.hasItsReplicas(node) || isGone(node));
+        assertThat(over).as("%s is back or no longer a member", node.name()).isTrue();
     }
 
     /** What is lost for good: given up by the others, and its host is free for another node. */
@@ -117,7 +117,7 @@ record Roster(Scene scene) {
     }
 
     /**
-     * Waits until a seat is on its way, in whatever phase; false if all have arrived before.
+     * Waits until a replica is on its way, in whatever phase; false if all have arrived before.
      *
      * @param leaving is not asked, because a node that has left keeps its last view of the cluster
      */
@@ -134,7 +134,7 @@ record Roster(Scene scene) {
         return !settled[0];
     }
 
-    /** Waits until so many nodes have all the seats that are theirs. */
+    /** Waits until so many nodes have all the replicas that are theirs. */
     void awaitSettled(int nodes) {
         StatusResponse[] last = new StatusResponse[1];
         boolean settled = Scene.await(SETTLED, () -> {
@@ -142,28 +142,30 @@ record Roster(Scene scene) {
             last[0] = status == null ? last[0] : status;
             return status != null && isSettled(status, nodes);
         });
-        assertThat(settled).as("%d nodes have their seats: %s", nodes, last[0]).isTrue();
+        assertThat(settled)
+                .as("%d nodes have their replicas: %s", nodes, last[0])
+                .isTrue();
     }
 
     /**
-     * So many nodes, all of them there for good; every group with its members and an owner; no seat on its way, and
-     * nobody with more seats than the bound of placement. Without the last a newcomer that has none yet would do.
+     * So many nodes, all of them there for good; every group with its members and an owner; no replica on its way, and
+     * nobody with more replicas than the bound of placement. Without the last a newcomer that has none yet would do.
      */
     static boolean isSettled(StatusResponse status, int nodes) {
         int members = Math.min(MEMBERS, nodes);
         List<SegmentStatus> segments = status.getSegmentsList();
-        int seatsMax = ((segments.size() - 1) * members + nodes - 1) / nodes; // the meta group does not count
+        int replicasMax = ((segments.size() - 1) * members + nodes - 1) / nodes; // the meta group does not count
         return status.getNodesCount() == nodes
                 && status.getMovesCount() == 0
                 && status.getNodesList().stream()
-                        .allMatch(node ->
-                                node.getStanding().equals("ACTIVE") && seats(segments, node.getNodeId()) <= seatsMax)
+                        .allMatch(node -> node.getStanding().equals("ACTIVE")
+                                && replicaCount(segments, node.getNodeId()) <= replicasMax)
                 && segments.stream()
                         .allMatch(segment -> !segment.getOwner().isEmpty()
                                 && segment.getMembersCount() == (segment.getSegment() == 0 ? voters(nodes) : members));
     }
 
-    private static long seats(List<SegmentStatus> segments, String nodeId) {
+    private static long replicaCount(List<SegmentStatus> segments, String nodeId) {
         return segments.stream()
                 .filter(segment ->
                         segment.getSegment() > 0 && segment.getMembersList().contains(nodeId))
@@ -174,7 +176,7 @@ record Roster(Scene scene) {
         return nodes < 3 ? 1 : nodes < 5 ? 3 : 5;
     }
 
-    /** The seats that are on their way, for people. */
+    /** The replicas that are on their way, for people. */
     String moves() {
         StatusResponse status = anyStatus();
         List<MoveStatus> moves = status == null ? List.of() : status.getMovesList();

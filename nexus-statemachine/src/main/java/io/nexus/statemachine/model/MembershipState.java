@@ -5,7 +5,7 @@ package io.nexus.statemachine.model;
  * codes are part of the durable format.
  * Stored rejections contain the names of the constants, so they never change; the command log fixtures hold them.
  */
-public enum NodeStanding {
+public enum MembershipState {
     /** The node was admitted and is replicating the segments. It has no voting replicas yet. */
     JOINING(1),
     /** The node may have voting replicas and lead segments. */
@@ -21,7 +21,7 @@ public enum NodeStanding {
 
     private final int code;
 
-    NodeStanding(int code) {
+    MembershipState(int code) {
         this.code = code;
     }
 
@@ -30,7 +30,7 @@ public enum NodeStanding {
     }
 
     /** Returns whether a node in this state keeps its replica assignments. */
-    public boolean keepsSeats() {
+    public boolean keepsReplicas() {
         return this == ACTIVE || this == DRAINING;
     }
 
@@ -39,8 +39,8 @@ public enum NodeStanding {
         return this == LEAVING || this == REMOVED;
     }
 
-    public static NodeStanding ofCode(int code) {
-        for (NodeStanding standing : values()) {
+    public static MembershipState ofCode(int code) {
+        for (MembershipState standing : values()) {
             if (standing.code == code) {
                 return standing;
             }

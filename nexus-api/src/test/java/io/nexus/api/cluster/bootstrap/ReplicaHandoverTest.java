@@ -37,7 +37,7 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-final class SeatHandoverTest {
+final class ReplicaHandoverTest {
     private static final String SELF = "00000000-0000-0000-0000-000000000001";
 
     private final FakeStore store = new FakeStore();

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /** A {@link ReplicaReconciler} of one of three nodes, what it knows of the others, and what it had done. */
-public abstract class KeptSeats {
+public abstract class ReconcilerFixture {
     public static final String SELF = "00000000-0000-0000-0000-000000000001";
 
     public final FakeStore store = new FakeStore();
@@ -42,9 +42,9 @@ public abstract class KeptSeats {
     public TopologyTracker layout;
     public ReplicaReconciler keeper;
 
-    /** The plan gives one segment other seats. */
-    public void reseat(int segment, List<String> seats) {
-        ClusterPlan plan = layout.current().reseated(segment, before -> seats);
+    /** The plan gives one segment other replicas. */
+    public void assignVoters(int segment, List<String> replicaSets) {
+        ClusterPlan plan = layout.current().withVoters(segment, before -> replicaSets);
         record(plan, plan.version());
     }
 
@@ -73,7 +73,7 @@ public abstract class KeptSeats {
     public void hostAll(int except) {
         for (int segment = 0; segment <= 12; segment++) {
             if (segment != except) {
-                groups.follows(segment, 5, null, founding.seats().get(segment));
+                groups.follows(segment, 5, null, founding.votersBySegment().get(segment));
             }
         }
     }
