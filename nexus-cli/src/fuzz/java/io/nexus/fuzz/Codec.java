@@ -2,7 +2,7 @@ package io.nexus.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Function;
@@ -12,7 +12,8 @@ record Codec<T>(
         Function<byte[], T> decoder, Function<T, byte[]> encoder, List<Class<? extends RuntimeException>> errors) {
 
     static <T> Codec<T> framed(Function<ByteBuffer, T> decoder, Function<T, byte[]> encoder) {
-        return new Codec<>(bytes -> decoder.apply(ByteBuffer.wrap(bytes)), encoder, List.of(MalformedBytes.class));
+        return new Codec<>(
+                bytes -> decoder.apply(ByteBuffer.wrap(bytes)), encoder, List.of(MalformedBytesException.class));
     }
 
     /** Checks that the input is either refused with a documented exception, or is a value that survives a round trip. */

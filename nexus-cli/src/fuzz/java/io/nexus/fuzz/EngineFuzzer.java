@@ -3,7 +3,7 @@ package io.nexus.fuzz;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.codec.CommandCodec;
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.CommandLimits;
 import io.nexus.statemachine.compat.CommandSample;
@@ -38,7 +38,7 @@ final class EngineFuzzer {
         Command command;
         try {
             command = CommandCodec.decode(ByteBuffer.wrap(input, 1, input.length - 1));
-        } catch (MalformedBytes refused) {
+        } catch (MalformedBytesException refused) {
             return;
         }
         if (CommandLimits.fieldOutOfRange(command) == null) {

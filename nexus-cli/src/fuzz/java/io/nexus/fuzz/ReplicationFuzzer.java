@@ -1,7 +1,7 @@
 package io.nexus.fuzz;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import io.nexus.crdt.CorruptBytes;
+import io.nexus.crdt.CorruptBytesException;
 import io.nexus.crdt.Digest;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.PositionCodec;
@@ -74,6 +74,6 @@ final class ReplicationFuzzer {
     }
 
     private static <T> Codec<T> codec(Function<byte[], T> decoder, Function<T, byte[]> encoder) {
-        return new Codec<>(decoder, encoder, List.of(CorruptBytes.class));
+        return new Codec<>(decoder, encoder, List.of(CorruptBytesException.class));
     }
 }

@@ -6,7 +6,7 @@ import io.nexus.statemachine.codec.ChangesCodec;
 import io.nexus.statemachine.codec.GroupEntryCodec;
 import io.nexus.statemachine.codec.IncarnationCodec;
 import io.nexus.statemachine.codec.IspEntryCodec;
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import io.nexus.statemachine.codec.PlanCodec;
 import io.nexus.statemachine.codec.PoolEntryCodec;
 import io.nexus.statemachine.codec.TokenCodec;
@@ -72,6 +72,6 @@ final class RowFuzzer {
     }
 
     private static <T> Codec<T> row(Function<byte[], T> decoder, Function<T, byte[]> encoder) {
-        return new Codec<>(decoder, encoder, List.of(MalformedBytes.class, IllegalArgumentException.class));
+        return new Codec<>(decoder, encoder, List.of(MalformedBytesException.class, IllegalArgumentException.class));
     }
 }

@@ -81,15 +81,9 @@ class PackageStructureTest {
                 && !access.getTarget().getFullName().endsWith("java.util.concurrent.Executor)");
     }
 
-    /** The exceptions of the two library modules are stable API and keep their names. */
     @ArchTest
-    static final ArchRule exceptionsAreNamedAsSuch = classes()
-            .that()
-            .areAssignableTo(Exception.class)
-            .and()
-            .resideInAnyPackage("io.nexus.api..", "io.nexus.cli..")
-            .should()
-            .haveSimpleNameEndingWith("Exception");
+    static final ArchRule exceptionsAreNamedAsSuch =
+            classes().that().areAssignableTo(Exception.class).should().haveSimpleNameEndingWith("Exception");
 
     @ArchTest
     static void serverPackagesUseOnlyLowerLayers(JavaClasses all) {

@@ -14,10 +14,10 @@ public final class PositionCodec {
         return out.array();
     }
 
-    /** Decodes a position, or throws {@link CorruptBytes} if the length is wrong. */
+    /** Decodes a position, or throws {@link CorruptBytesException} if the length is wrong. */
     public static Position decode(byte[] bytes) {
         if (bytes.length != BYTES) {
-            throw new CorruptBytes("encoded position has the wrong length: " + bytes.length + " bytes");
+            throw new CorruptBytesException("encoded position has the wrong length: " + bytes.length + " bytes");
         }
         return read(ByteBuffer.wrap(bytes));
     }

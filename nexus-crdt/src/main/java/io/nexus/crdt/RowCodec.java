@@ -33,7 +33,7 @@ public final class RowCodec {
         return bytes;
     }
 
-    /** Decodes a sequence of rows, or throws {@link CorruptBytes} if the input ends inside a row. */
+    /** Decodes a sequence of rows, or throws {@link CorruptBytesException} if the input ends inside a row. */
     public static List<RowChange> decode(byte[] bytes) {
         return read(ByteBuffer.wrap(bytes));
     }
@@ -62,7 +62,7 @@ public final class RowCodec {
 
     private static byte[] bytes(ByteBuffer in, int length) {
         if (length > in.remaining()) {
-            throw new CorruptBytes(
+            throw new CorruptBytesException(
                     "row is truncated: expected " + length + " bytes, but only " + in.remaining() + " remain");
         }
         byte[] bytes = new byte[length];

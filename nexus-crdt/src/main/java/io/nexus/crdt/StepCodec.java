@@ -29,19 +29,19 @@ public final class StepCodec {
         return bytes;
     }
 
-    /** Decodes a change set, or throws {@link CorruptBytes} if it is truncated, corrupt or of an unknown version. */
+    /** Decodes a change set, or throws {@link CorruptBytesException} if it is truncated, corrupt or of an unknown version. */
     public static Step decode(byte[] bytes) {
         if (bytes.length < HEADER_BYTES + CRC_BYTES) {
-            throw new CorruptBytes("change set is truncated at " + bytes.length + " bytes");
+            throw new CorruptBytesException("change set is truncated at " + bytes.length + " bytes");
         }
         ByteBuffer in = ByteBuffer.wrap(bytes);
         if (in.getInt(bytes.length - CRC_BYTES) != crc(bytes)) {
-            throw new CorruptBytes("change set has a wrong checksum");
+            throw new CorruptBytesException("change set has a wrong checksum");
         }
         in.limit(bytes.length - CRC_BYTES);
         byte version = in.get();
         if (version != VERSION) {
-            throw new CorruptBytes("change set has unknown version " + version + ", expected " + VERSION);
+            throw new CorruptBytesException("change set has unknown version " + version + ", expected " + VERSION);
         }
         Position after = PositionCodec.read(in);
         List<RowChange> changes = RowCodec.read(in);

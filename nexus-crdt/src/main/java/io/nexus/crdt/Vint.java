@@ -23,12 +23,12 @@ public final class Vint {
         out.put((byte) rest);
     }
 
-    /** Reads a non-negative value, or throws {@link CorruptBytes}. */
+    /** Reads a non-negative value, or throws {@link CorruptBytesException}. */
     public static int get(ByteBuffer in) {
         long value = 0;
         for (int shift = 0; shift < 35; shift += 7) {
             if (!in.hasRemaining()) {
-                throw new CorruptBytes("input ends inside a varint");
+                throw new CorruptBytesException("input ends inside a varint");
             }
             byte b = in.get();
             value |= (b & 0x7fL) << shift;
@@ -36,12 +36,12 @@ public final class Vint {
                 return inRange(value);
             }
         }
-        throw new CorruptBytes("varint is longer than five bytes");
+        throw new CorruptBytesException("varint is longer than five bytes");
     }
 
     private static int inRange(long value) {
         if (value > Integer.MAX_VALUE) {
-            throw new CorruptBytes("length " + value + " is out of range");
+            throw new CorruptBytesException("length " + value + " is out of range");
         }
         return (int) value;
     }

@@ -44,7 +44,7 @@ class RowCodecProperties {
         byte[] bytes = RowCodec.encode(rows);
         for (int length = 1; length < bytes.length; length++) {
             byte[] cut = Arrays.copyOf(bytes, length);
-            assertThatThrownBy(() -> RowCodec.decode(cut)).isInstanceOf(CorruptBytes.class);
+            assertThatThrownBy(() -> RowCodec.decode(cut)).isInstanceOf(CorruptBytesException.class);
         }
     }
 
@@ -52,8 +52,8 @@ class RowCodecProperties {
     void absurdLength_isRefused() {
         byte[] huge = {(byte) 0xff, (byte) 0xff, (byte) 0xff, (byte) 0xff, 0x7f};
         byte[] endless = {(byte) 0xff, (byte) 0xff, (byte) 0xff, (byte) 0xff, (byte) 0xff, 1};
-        assertThatThrownBy(() -> RowCodec.decode(huge)).isInstanceOf(CorruptBytes.class);
-        assertThatThrownBy(() -> RowCodec.decode(endless)).isInstanceOf(CorruptBytes.class);
+        assertThatThrownBy(() -> RowCodec.decode(huge)).isInstanceOf(CorruptBytesException.class);
+        assertThatThrownBy(() -> RowCodec.decode(endless)).isInstanceOf(CorruptBytesException.class);
     }
 
     static List<RowChange> rows(SplittableRandom random, int count) {

@@ -28,7 +28,7 @@ class StepCodecProperties {
             assertThat(PositionCodec.decode(PositionCodec.encode(position))).isEqualTo(position);
         });
         assertThatThrownBy(() -> PositionCodec.decode(new byte[PositionCodec.BYTES - 1]))
-                .isInstanceOf(CorruptBytes.class);
+                .isInstanceOf(CorruptBytesException.class);
     }
 
     @Test
@@ -36,7 +36,7 @@ class StepCodecProperties {
         byte[] bytes = StepCodec.encode(step(new SplittableRandom(5)));
         for (int length = 0; length < bytes.length; length++) {
             byte[] cut = Arrays.copyOf(bytes, length);
-            assertThatThrownBy(() -> StepCodec.decode(cut)).isInstanceOf(CorruptBytes.class);
+            assertThatThrownBy(() -> StepCodec.decode(cut)).isInstanceOf(CorruptBytesException.class);
         }
     }
 
@@ -46,7 +46,7 @@ class StepCodecProperties {
         for (int bit = 0; bit < bytes.length * 8; bit += 3) {
             byte[] flipped = bytes.clone();
             flipped[bit / 8] ^= (byte) (1 << (bit % 8));
-            assertThatThrownBy(() -> StepCodec.decode(flipped)).isInstanceOf(CorruptBytes.class);
+            assertThatThrownBy(() -> StepCodec.decode(flipped)).isInstanceOf(CorruptBytesException.class);
         }
     }
 

@@ -117,7 +117,7 @@ public final class NexusNode implements AutoCloseable {
      * @throws io.nexus.api.tls.TlsFileException if a certificate, key or CRL file is unusable
      * @throws io.nexus.api.config.RadiusFileException if the RADIUS clients file is invalid
      * @throws java.io.UncheckedIOException if the data directory cannot be read or written
-     * @throws io.nexus.statemachine.storage.StorageFailure if the store cannot be opened
+     * @throws io.nexus.statemachine.storage.StorageFailureException if the store cannot be opened
      * @throws IOException if an address is in use
      */
     public void start() throws IOException {

@@ -35,7 +35,7 @@ import io.nexus.api.raft.routing.RoutingProblems;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.FeatureLevel;
-import io.nexus.statemachine.model.Invariant.InvariantBroken;
+import io.nexus.statemachine.model.Invariant.InvariantBrokenException;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.ratis.Inspection;
 import io.nexus.statemachine.ratis.StepListener;
@@ -382,7 +382,7 @@ public final class RaftSubsystem implements AutoCloseable {
     }
 
     private void onGroupStopped(int segment, Throwable cause) {
-        if (!(cause instanceof InvariantBroken)) {
+        if (!(cause instanceof InvariantBrokenException)) {
             return; // Ratis closed the replica, which GroupSupervisor reports and restarts.
         }
         groups.markStopped(segment, String.valueOf(cause.getMessage()));

@@ -16,7 +16,7 @@ import io.nexus.statemachine.storage.CorruptStoreReader;
 import io.nexus.statemachine.storage.NodeStore;
 import io.nexus.statemachine.storage.RocksNodeStore;
 import io.nexus.statemachine.storage.RocksRecordStore;
-import io.nexus.statemachine.storage.StorageFailure;
+import io.nexus.statemachine.storage.StorageFailureException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,7 +82,7 @@ final class StoreOpener {
                 store.verifyChecksums();
             }
             return store;
-        } catch (StorageFailure e) {
+        } catch (StorageFailureException e) {
             ShutdownSequence.closeInOrder(store);
             replaceSegments(describeOrRethrow(directory.store(), e));
             return openSegments(directory.store());
@@ -143,7 +143,7 @@ final class StoreOpener {
                 store.verifyChecksums();
             }
             return store;
-        } catch (StorageFailure e) {
+        } catch (StorageFailureException e) {
             ShutdownSequence.closeInOrder(store);
             replaceRecords(describeOrRethrow(directory.records(), e));
             return openRecords(directory.records());
@@ -199,7 +199,7 @@ final class StoreOpener {
     }
 
     /** Describes a corruption, and throws any other failure. */
-    private static String describeOrRethrow(Path store, StorageFailure failure) {
+    private static String describeOrRethrow(Path store, StorageFailureException failure) {
         if (!CorruptStoreReader.isCorruption(failure)) {
             throw failure;
         }

@@ -6,7 +6,7 @@ import io.nexus.api.peer.v1.CatchUpChunk;
 import io.nexus.api.peer.v1.CatchUpRequest;
 import io.nexus.api.peer.v1.StreamPosition;
 import io.nexus.api.peer.v1.TailBatch;
-import io.nexus.crdt.CorruptBytes;
+import io.nexus.crdt.CorruptBytesException;
 import io.nexus.crdt.Cursor;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.PositionCodec;
@@ -78,12 +78,12 @@ public final class FeedMapper {
     /**
      * Decodes the rows of a chunk.
      *
-     * @throws CorruptBytes if the checksum does not match, or if a row is invalid or a deletion
+     * @throws CorruptBytesException if the checksum does not match, or if a row is invalid or a deletion
      */
     public static List<RowChange> rows(CatchUpChunk chunk) {
         List<RowChange> rows = RowCodec.decode(verifiedBytes(chunk.getRows(), chunk.getCrc32C()));
         if (rows.stream().anyMatch(row -> row.value() == null)) {
-            throw new CorruptBytes("The segment snapshot contains a deleted row.");
+            throw new CorruptBytesException("The segment snapshot contains a deleted row.");
         }
         return FeedValidator.checked(rows);
     }
@@ -91,12 +91,13 @@ public final class FeedMapper {
     /**
      * Decodes a change set of the given stream.
      *
-     * @throws CorruptBytes if it is invalid or belongs to another stream
+     * @throws CorruptBytesException if it is invalid or belongs to another stream
      */
     public static Step changeSet(int stream, ByteString bytes) {
         Step step = StepCodec.decode(bytes.toByteArray());
         if (FeedValidator.checked(step.after()).stream() != stream) {
-            throw new CorruptBytes("A change set of stream " + step.stream() + " arrived in stream " + stream + ".");
+            throw new CorruptBytesException(
+                    "A change set of stream " + step.stream() + " arrived in stream " + stream + ".");
         }
         FeedValidator.checked(step.changes());
         return step;
@@ -105,7 +106,7 @@ public final class FeedMapper {
     /**
      * Decodes the position in the last chunk.
      *
-     * @throws CorruptBytes if the checksum does not match or the position is out of range
+     * @throws CorruptBytesException if the checksum does not match or the position is out of range
      */
     public static Position position(CatchUpChunk last) {
         return FeedValidator.checked(PositionCodec.decode(verifiedBytes(last.getPosition(), last.getCrc32C())));
@@ -128,12 +129,12 @@ public final class FeedMapper {
     /**
      * Returns the bytes after verifying their CRC32C.
      *
-     * @throws CorruptBytes if the checksum does not match
+     * @throws CorruptBytesException if the checksum does not match
      */
     public static byte[] verifiedBytes(ByteString part, int crc) {
         byte[] bytes = part.toByteArray();
         if (crc(bytes) != crc) {
-            throw new CorruptBytes("The received bytes do not match their checksum.");
+            throw new CorruptBytesException("The received bytes do not match their checksum.");
         }
         return bytes;
     }

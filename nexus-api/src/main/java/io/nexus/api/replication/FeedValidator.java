@@ -1,11 +1,11 @@
 package io.nexus.api.replication;
 
-import io.nexus.crdt.CorruptBytes;
+import io.nexus.crdt.CorruptBytesException;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.RowChange;
 import io.nexus.statemachine.catalogue.CatalogueKeys;
 import io.nexus.statemachine.codec.ChangesCodec;
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import io.nexus.statemachine.codec.PlanCodec;
 import io.nexus.statemachine.rows.BranchesRow;
 import io.nexus.statemachine.rows.CountersRow;
@@ -15,7 +15,7 @@ import java.util.List;
 
 /**
  * Checks the positions and rows that a peer sends, before they reach the store. An exception in the store or in one of
- * its listeners ends the process, whereas the {@link CorruptBytes} that these methods throw ends only the call.
+ * its listeners ends the process, whereas the {@link CorruptBytesException} that these methods throw ends only the call.
  */
 public final class FeedValidator {
     /** Leaves room to count up without an overflow. */
@@ -31,7 +31,7 @@ public final class FeedValidator {
                 || position.term() < 0
                 || position.index() < -1
                 || position.clockMillis() < 0) {
-            throw new CorruptBytes("The received position is out of range: " + position);
+            throw new CorruptBytesException("The received position is out of range: " + position);
         }
         return position;
     }
@@ -44,14 +44,15 @@ public final class FeedValidator {
         for (RowChange row : rows) {
             byte[] value = row.value();
             if (row.key().length == 0) {
-                throw new CorruptBytes("A received row has no key.");
+                throw new CorruptBytesException("A received row has no key.");
             }
             try {
                 if (value != null) {
                     decode(RowKeys.kind(row.key()), value);
                 }
-            } catch (MalformedBytes | IllegalArgumentException e) {
-                throw new CorruptBytes("A received row of kind " + row.key()[0] + " is invalid: " + e.getMessage());
+            } catch (MalformedBytesException | IllegalArgumentException e) {
+                throw new CorruptBytesException(
+                        "A received row of kind " + row.key()[0] + " is invalid: " + e.getMessage());
             }
         }
         return rows;

@@ -3,7 +3,7 @@ package io.nexus.api.watch;
 import io.nexus.crdt.Cursor;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -91,7 +91,7 @@ record WatchToken(
             }
             in.end();
             return Optional.of(new WatchToken(clusterHash, filterHash, segmentPositions, subtreePositions));
-        } catch (IllegalArgumentException | MalformedBytes e) {
+        } catch (IllegalArgumentException | MalformedBytesException e) {
             return Optional.empty();
         }
     }

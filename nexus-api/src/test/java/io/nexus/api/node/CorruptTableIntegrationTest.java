@@ -18,7 +18,7 @@ import io.nexus.api.v1.PutDeviceRequest;
 import io.nexus.api.v1.RecordServiceGrpc;
 import io.nexus.api.v1.StatusResponse;
 import io.nexus.statemachine.storage.RocksRecordStore;
-import io.nexus.statemachine.storage.StorageFailure;
+import io.nexus.statemachine.storage.StorageFailureException;
 import io.nexus.statemachine.storage.StoreOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -148,8 +148,9 @@ final class CorruptTableIntegrationTest {
         assertThat(data.verificationRequest()).exists();
     }
 
-    private static StorageFailure failure(Status.Code code) {
-        return new StorageFailure("cannot read", new RocksDBException(new Status(code, Status.SubCode.None, "test")));
+    private static StorageFailureException failure(Status.Code code) {
+        return new StorageFailureException(
+                "cannot read", new RocksDBException(new Status(code, Status.SubCode.None, "test")));
     }
 
     private static void flipBit(Path store, double fraction) throws IOException {

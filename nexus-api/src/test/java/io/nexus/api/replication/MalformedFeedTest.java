@@ -14,7 +14,7 @@ import io.nexus.api.peer.v1.RepairReply;
 import io.nexus.api.peer.v1.TailBatch;
 import io.nexus.api.peer.v1.TailRequest;
 import io.nexus.api.replication.repair.RepairMapper;
-import io.nexus.crdt.CorruptBytes;
+import io.nexus.crdt.CorruptBytesException;
 import io.nexus.crdt.Digest;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.RowChange;
@@ -84,14 +84,14 @@ final class MalformedFeedTest {
                 .setCrc32C(rows.getCrc32C())
                 .build();
 
-        assertThatThrownBy(() -> RepairMapper.rows(reply)).isInstanceOf(CorruptBytes.class);
+        assertThatThrownBy(() -> RepairMapper.rows(reply)).isInstanceOf(CorruptBytesException.class);
     }
 
     @Test
     void repairOfferOutOfRange_isCorrupt() {
         RepairReply offer = RepairMapper.offer(NEGATIVE_SEQ, new RangePrint(KeyRange.ALL, 0, Digest.ZERO));
 
-        assertThatThrownBy(() -> RepairMapper.position(offer)).isInstanceOf(CorruptBytes.class);
+        assertThatThrownBy(() -> RepairMapper.position(offer)).isInstanceOf(CorruptBytesException.class);
     }
 
     private void assertRefused(FaultyFeed feed) {

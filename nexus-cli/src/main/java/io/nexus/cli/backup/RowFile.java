@@ -1,6 +1,6 @@
 package io.nexus.cli.backup;
 
-import io.nexus.crdt.CorruptBytes;
+import io.nexus.crdt.CorruptBytesException;
 import io.nexus.crdt.RowChange;
 import io.nexus.crdt.RowCodec;
 import java.io.BufferedInputStream;
@@ -128,7 +128,7 @@ final class RowFile {
                 }
                 try {
                     rows.addAll(RowCodec.decode(in.readNBytes(length)));
-                } catch (CorruptBytes e) {
+                } catch (CorruptBytesException e) {
                     throw new BackupException(path + " is damaged: " + e.getMessage());
                 }
             }

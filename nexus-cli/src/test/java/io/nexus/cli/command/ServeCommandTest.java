@@ -7,7 +7,7 @@ import io.nexus.api.cluster.identity.DataDirectoryException;
 import io.nexus.cli.command.cluster.ServeCommand;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
-import io.nexus.statemachine.storage.StorageFailure;
+import io.nexus.statemachine.storage.StorageFailureException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -23,7 +23,7 @@ final class ServeCommandTest {
     @Test
     void refused_everyKnownCause_isOneSentenceAndItsCode() {
         assertThat(code(new DataDirectoryException("it is locked"))).isEqualTo(ExitCode.STORAGE);
-        assertThat(code(new StorageFailure("the store is damaged"))).isEqualTo(ExitCode.STORAGE);
+        assertThat(code(new StorageFailureException("the store is damaged"))).isEqualTo(ExitCode.STORAGE);
         assertThat(code(new IOException("port 9000 is taken"))).isEqualTo(ExitCode.REFUSED);
         UncheckedIOException readOnly = new UncheckedIOException("cannot lock it", new AccessDeniedException("/data"));
         assertThat(code(readOnly)).isEqualTo(ExitCode.STORAGE);

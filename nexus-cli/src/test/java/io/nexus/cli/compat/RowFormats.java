@@ -1,6 +1,6 @@
 package io.nexus.cli.compat;
 
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import io.nexus.statemachine.codec.RestartCodec;
 import io.nexus.statemachine.rows.AwaitedTablesRow;
 import io.nexus.statemachine.rows.BindingRow;
@@ -110,7 +110,7 @@ final class RowFormats {
         try {
             roundTrip(kind, start);
             return true;
-        } catch (MalformedBytes | IllegalArgumentException e) {
+        } catch (MalformedBytesException | IllegalArgumentException e) {
             return !String.valueOf(e.getMessage()).contains("unknown version");
         }
     }

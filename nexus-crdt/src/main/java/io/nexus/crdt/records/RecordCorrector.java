@@ -1,6 +1,6 @@
 package io.nexus.crdt.records;
 
-import io.nexus.crdt.CorruptBytes;
+import io.nexus.crdt.CorruptBytesException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +53,7 @@ final class RecordCorrector {
     private @Nullable Revision readOrNull(String key) {
         try {
             return replica.pendingBatch().get(key);
-        } catch (CorruptBytes e) {
+        } catch (CorruptBytesException e) {
             return null;
         }
     }

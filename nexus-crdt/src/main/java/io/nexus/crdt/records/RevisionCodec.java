@@ -1,6 +1,6 @@
 package io.nexus.crdt.records;
 
-import io.nexus.crdt.CorruptBytes;
+import io.nexus.crdt.CorruptBytesException;
 import io.nexus.crdt.Vint;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +13,7 @@ import java.util.UUID;
 /**
  * Encodes revisions and version vectors for storage and transfer. A revision consists of: format version, key, causal
  * length, timestamp, dot, context, value. Numbers are big-endian and lengths are {@link Vint}. The encoding is part of
- * the durable format. Stateless; decoding fails with {@link CorruptBytes}.
+ * the durable format. Stateless; decoding fails with {@link CorruptBytesException}.
  */
 public final class RevisionCodec {
     static final byte VERSION = 1;
@@ -48,7 +48,7 @@ public final class RevisionCodec {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         Revision revision = read(in);
         if (in.hasRemaining()) {
-            throw new CorruptBytes(in.remaining() + " unexpected bytes follow the revision");
+            throw new CorruptBytesException(in.remaining() + " unexpected bytes follow the revision");
         }
         return revision;
     }
@@ -67,7 +67,7 @@ public final class RevisionCodec {
         require(in, 1);
         byte version = in.get();
         if (version != VERSION) {
-            throw new CorruptBytes("revision has unknown version " + version + ", expected " + VERSION);
+            throw new CorruptBytesException("revision has unknown version " + version + ", expected " + VERSION);
         }
         String key = new String(read(in, Vint.get(in)), StandardCharsets.UTF_8);
         int length = Vint.get(in);
@@ -78,7 +78,7 @@ public final class RevisionCodec {
         byte[] value = read(in, Vint.get(in));
         boolean live = (length & 1) == 1;
         if (!live && value.length > 0) {
-            throw new CorruptBytes("revision is a tombstone but has a value");
+            throw new CorruptBytesException("revision is a tombstone but has a value");
         }
         return new Revision(key, length, hlc, dot, context, live ? value : null);
     }
@@ -153,7 +153,7 @@ public final class RevisionCodec {
 
     static void require(ByteBuffer in, long bytes) {
         if (bytes > in.remaining()) {
-            throw new CorruptBytes(bytes + " bytes were expected, but only " + in.remaining() + " remain");
+            throw new CorruptBytesException(bytes + " bytes were expected, but only " + in.remaining() + " remain");
         }
     }
 }

@@ -1,12 +1,12 @@
 package io.nexus.crdt.records;
 
-import io.nexus.crdt.CorruptBytes;
+import io.nexus.crdt.CorruptBytesException;
 import io.nexus.crdt.Digest;
 import java.nio.ByteBuffer;
 
 /**
  * Encodes a replica's state and conflicts, using {@link RevisionCodec} for vectors and revisions. Part of the durable
- * format. Stateless; decoding fails with {@link CorruptBytes}.
+ * format. Stateless; decoding fails with {@link CorruptBytesException}.
  */
 public final class StateCodec {
     static final byte VERSION = 1;
@@ -62,7 +62,7 @@ public final class StateCodec {
         RevisionCodec.require(in, minBytes);
         byte version = in.get();
         if (version != VERSION) {
-            throw new CorruptBytes("replica state has unknown version " + version + ", expected " + VERSION);
+            throw new CorruptBytesException("replica state has unknown version " + version + ", expected " + VERSION);
         }
         return in;
     }

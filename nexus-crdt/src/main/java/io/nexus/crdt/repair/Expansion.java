@@ -1,6 +1,6 @@
 package io.nexus.crdt.repair;
 
-import io.nexus.crdt.CorruptBytes;
+import io.nexus.crdt.CorruptBytesException;
 import io.nexus.crdt.Digest;
 import java.util.Arrays;
 import java.util.List;
@@ -16,12 +16,12 @@ public sealed interface Expansion {
             byte[] boundary = range.from();
             for (RangePrint part : parts) {
                 if (!Arrays.equals(boundary, part.range().from())) {
-                    throw new CorruptBytes("the subranges of a range have a gap");
+                    throw new CorruptBytesException("the subranges of a range have a gap");
                 }
                 boundary = part.range().to();
             }
             if (parts.isEmpty() || !Arrays.equals(boundary, range.to())) {
-                throw new CorruptBytes("the subranges do not extend to the end of their range");
+                throw new CorruptBytesException("the subranges do not extend to the end of their range");
             }
         }
     }
@@ -34,7 +34,7 @@ public sealed interface Expansion {
             for (RowId id : ids) {
                 boolean ascends = last == null || Arrays.compareUnsigned(last, id.key) < 0;
                 if (!ascends || !range.contains(id.key)) {
-                    throw new CorruptBytes("the listed rows are outside their range or out of order");
+                    throw new CorruptBytesException("the listed rows are outside their range or out of order");
                 }
                 last = id.key;
             }

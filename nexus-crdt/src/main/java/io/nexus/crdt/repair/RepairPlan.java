@@ -1,6 +1,6 @@
 package io.nexus.crdt.repair;
 
-import io.nexus.crdt.CorruptBytes;
+import io.nexus.crdt.CorruptBytesException;
 import io.nexus.crdt.Digest;
 import io.nexus.crdt.RowChange;
 import io.nexus.crdt.RowCodec;
@@ -122,10 +122,10 @@ public final class RepairPlan {
         for (RowChange row : rows) {
             byte[] value = row.value();
             if (value == null) {
-                throw new CorruptBytes("the repair source lacks a row that it listed");
+                throw new CorruptBytesException("the repair source lacks a row that it listed");
             }
             if (corrections.put(ByteBuffer.wrap(row.key()), row) != null) {
-                throw new CorruptBytes("the source sent a row twice");
+                throw new CorruptBytesException("the source sent a row twice");
             }
             digest = digest.plus(Digest.of(row.key(), value));
             count++;

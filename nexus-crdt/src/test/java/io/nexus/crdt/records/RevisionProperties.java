@@ -3,7 +3,7 @@ package io.nexus.crdt.records;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.nexus.crdt.CorruptBytes;
+import io.nexus.crdt.CorruptBytesException;
 import io.nexus.crdt.Digest;
 import io.nexus.crdt.Seeds;
 import java.util.Arrays;
@@ -54,7 +54,7 @@ class RevisionProperties {
             byte[] bytes = RevisionCodec.encode(revision);
             assertThat(RevisionCodec.encode(RevisionCodec.decode(bytes))).isEqualTo(bytes);
             byte[] cut = Arrays.copyOf(bytes, random.nextInt(bytes.length));
-            assertThatThrownBy(() -> RevisionCodec.decode(cut)).isInstanceOf(CorruptBytes.class);
+            assertThatThrownBy(() -> RevisionCodec.decode(cut)).isInstanceOf(CorruptBytesException.class);
             Conflict conflict = new Conflict(random.nextLong(), random.nextLong(), dot(random), revision);
             byte[] encoded = StateCodec.encode(conflict);
             assertThat(StateCodec.encode(StateCodec.decodeConflict(encoded))).isEqualTo(encoded);

@@ -3,7 +3,7 @@ package io.nexus.crdt.repair;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.nexus.crdt.CorruptBytes;
+import io.nexus.crdt.CorruptBytesException;
 import io.nexus.crdt.Digest;
 import io.nexus.crdt.RowChange;
 import io.nexus.crdt.Seeds;
@@ -101,13 +101,13 @@ class RepairProperties {
         KeyRange half = new KeyRange(new byte[0], new byte[] {5});
         RangePrint print = new RangePrint(half, 1, Digest.ZERO);
         assertThatThrownBy(() -> new Expansion.Parts(KeyRange.ALL, List.of(print)))
-                .isInstanceOf(CorruptBytes.class);
+                .isInstanceOf(CorruptBytesException.class);
         assertThatThrownBy(() -> new Expansion.Parts(half, List.of(print, print)))
-                .isInstanceOf(CorruptBytes.class);
+                .isInstanceOf(CorruptBytesException.class);
         var id = new Expansion.RowId(new byte[] {7}, Digest.ZERO);
-        assertThatThrownBy(() -> new Expansion.Ids(half, List.of(id))).isInstanceOf(CorruptBytes.class);
+        assertThatThrownBy(() -> new Expansion.Ids(half, List.of(id))).isInstanceOf(CorruptBytesException.class);
         assertThatThrownBy(() -> new Expansion.Ids(KeyRange.ALL, List.of(id, id)))
-                .isInstanceOf(CorruptBytes.class);
+                .isInstanceOf(CorruptBytesException.class);
     }
 
     /** Why the digest is a sum: with an exclusive-or a row that is there twice more is not seen. */

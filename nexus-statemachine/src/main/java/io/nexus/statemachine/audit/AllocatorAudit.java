@@ -2,7 +2,7 @@ package io.nexus.statemachine.audit;
 
 import io.nexus.statemachine.allocator.Belief;
 import io.nexus.statemachine.audit.Violation.Kind;
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.UnitRange;
 import io.nexus.statemachine.rows.CountersRow;
@@ -51,7 +51,7 @@ public final class AllocatorAudit {
         }
         try {
             compare(memory, PoolRow.decode(poolRow), CountersRow.decode(countersRow), rows, throttle);
-        } catch (MalformedBytes | IllegalArgumentException e) {
+        } catch (MalformedBytesException | IllegalArgumentException e) {
             findings.add(
                     Kind.ROW, "rows of pool %d cannot be read: %s", memory.instance(), String.valueOf(e.getMessage()));
         }

@@ -2,7 +2,7 @@ package io.nexus.statemachine.audit;
 
 import io.nexus.crdt.Digest;
 import io.nexus.statemachine.audit.Violation.Kind;
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.RowKeys;
@@ -126,7 +126,7 @@ final class IndexAudit {
                             pool.limit(),
                             pool.entry().spec().id());
                 }
-            } catch (MalformedBytes | IllegalArgumentException e) {
+            } catch (MalformedBytesException | IllegalArgumentException e) {
                 // The row audit has already reported this row.
             }
         }
@@ -165,7 +165,7 @@ final class IndexAudit {
     private static String subscriber(byte[] value) {
         try {
             return UnitRow.decode(value).holder().subscriber();
-        } catch (MalformedBytes | IllegalArgumentException e) {
+        } catch (MalformedBytesException | IllegalArgumentException e) {
             return "an unknown subscriber";
         }
     }

@@ -2,7 +2,7 @@ package io.nexus.statemachine.audit;
 
 import io.nexus.crdt.Digest;
 import io.nexus.statemachine.audit.Violation.Kind;
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import io.nexus.statemachine.codec.RestartCodec;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.PoolEntry;
@@ -62,7 +62,7 @@ final class RowAudit {
         rule.subscriberHash(key, value).ifPresent(hash -> expectedIndex = expectedIndex.plus(digest(hash, key)));
         try {
             checkRow(key, value);
-        } catch (MalformedBytes | IllegalArgumentException e) {
+        } catch (MalformedBytesException | IllegalArgumentException e) {
             findings.add(
                     Kind.ROW, "%s cannot be read: %s", HexFormat.of().formatHex(key), String.valueOf(e.getMessage()));
         }

@@ -4,8 +4,8 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.nexus.statemachine.audit.Violation.Kind;
 import io.nexus.statemachine.catalogue.CatalogueEngine;
-import io.nexus.statemachine.codec.MalformedBytes;
-import io.nexus.statemachine.model.Invariant.InvariantBroken;
+import io.nexus.statemachine.codec.MalformedBytesException;
+import io.nexus.statemachine.model.Invariant.InvariantBrokenException;
 import io.nexus.statemachine.storage.IndexRule;
 import io.nexus.statemachine.storage.Recount;
 import io.nexus.statemachine.storage.SegmentStore.StoreSnapshot;
@@ -52,7 +52,7 @@ public final class SegmentAudit {
     private static void checkCatalogue(StoreSnapshot snapshot, Findings findings) {
         try {
             new CatalogueEngine().load(snapshot, snapshot.position());
-        } catch (InvariantBroken | MalformedBytes | IllegalArgumentException e) {
+        } catch (InvariantBrokenException | MalformedBytesException | IllegalArgumentException e) {
             findings.add(Kind.CATALOGUE, "%s", String.valueOf(e.getMessage()));
         }
     }

@@ -24,7 +24,7 @@ public final class AllocationCodec {
         return Framed.encode(VERSION, allocation, AllocationCodec::write);
     }
 
-    /** Decodes an allocation, or throws {@link MalformedBytes}. */
+    /** Decodes an allocation, or throws {@link MalformedBytesException}. */
     public static Allocation decode(ByteBuffer buffer) {
         return Framed.decode(buffer, VERSION, "an allocation", AllocationCodec::read);
     }

@@ -17,7 +17,7 @@ public final class BatchCodec {
         return Framed.encode(VERSION, batch, BatchCodec::write);
     }
 
-    /** Decodes a batch, or throws {@link MalformedBytes}. */
+    /** Decodes a batch, or throws {@link MalformedBytesException}. */
     public static Batch decode(ByteBuffer buffer) {
         return Framed.decode(buffer, VERSION, "a batch", BatchCodec::read);
     }

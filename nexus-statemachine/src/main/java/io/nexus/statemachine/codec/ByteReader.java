@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * Reads the primitives that {@link ByteWriter} writes. The input is untrusted: every length is checked against the
- * remaining bytes before memory is allocated, and invalid input throws {@link MalformedBytes}. The reader does not move
+ * remaining bytes before memory is allocated, and invalid input throws {@link MalformedBytesException}. The reader does not move
  * the caller's buffer, and the arrays that it returns are copies. Not thread-safe.
  */
 public final class ByteReader {
@@ -32,7 +32,7 @@ public final class ByteReader {
         return buffer.position();
     }
 
-    /** Throws {@link MalformedBytes} if any bytes are unread. */
+    /** Throws {@link MalformedBytesException} if any bytes are unread. */
     public void end() {
         if (buffer.hasRemaining()) {
             int trailing = buffer.remaining();
@@ -157,7 +157,7 @@ public final class ByteReader {
                     .decode(ByteBuffer.wrap(text))
                     .toString();
         } catch (CharacterCodingException e) {
-            throw new MalformedBytes("A string is not valid UTF-8, before offset " + offset(), e);
+            throw new MalformedBytesException("A string is not valid UTF-8, before offset " + offset(), e);
         }
     }
 
@@ -176,8 +176,8 @@ public final class ByteReader {
     }
 
     /** Returns an exception for a codec to throw, with the current offset appended to the message. */
-    public MalformedBytes malformed(String message) {
-        return new MalformedBytes(message + ", at offset " + offset());
+    public MalformedBytesException malformed(String message) {
+        return new MalformedBytesException(message + ", at offset " + offset());
     }
 
     private void requireRemaining(int bytes) {

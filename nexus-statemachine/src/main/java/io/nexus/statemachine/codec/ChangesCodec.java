@@ -21,7 +21,7 @@ public final class ChangesCodec {
         return Framed.encode(VERSION, changes, ChangesCodec::write);
     }
 
-    /** Decodes the row, or throws {@link MalformedBytes}. */
+    /** Decodes the row, or throws {@link MalformedBytesException}. */
     public static ClusterChanges decode(ByteBuffer buffer) {
         return Framed.decode(buffer, VERSION, "the cluster changes", ChangesCodec::read);
     }

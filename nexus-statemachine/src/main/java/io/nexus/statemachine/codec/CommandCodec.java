@@ -84,7 +84,7 @@ public final class CommandCodec {
         return Framed.encode(VERSION, command, CommandCodec::write);
     }
 
-    /** Decodes a command, or throws {@link MalformedBytes}. */
+    /** Decodes a command, or throws {@link MalformedBytesException}. */
     public static Command decode(ByteBuffer buffer) {
         return Framed.decode(buffer, VERSION, "a command", CommandCodec::read);
     }

@@ -38,7 +38,7 @@ public final class CredentialCodec {
         return Framed.encode(VERSION, credential, CredentialCodec::write);
     }
 
-    /** Decodes a credential, or throws {@link MalformedBytes}. */
+    /** Decodes a credential, or throws {@link MalformedBytesException}. */
     public static Credential decode(ByteBuffer buffer) {
         return Framed.decode(buffer, VERSION, "a credential", CredentialCodec::read);
     }

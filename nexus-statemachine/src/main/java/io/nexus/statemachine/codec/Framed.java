@@ -15,7 +15,7 @@ final class Framed {
     }
 
     /**
-     * Decodes a record, or throws {@link MalformedBytes}.
+     * Decodes a record, or throws {@link MalformedBytesException}.
      *
      * @param recordName the record's name for error messages, with its article
      */
@@ -30,7 +30,7 @@ final class Framed {
         try {
             value = body.apply(reader);
         } catch (IllegalArgumentException e) { // a constructor rejected the decoded values
-            throw new MalformedBytes(
+            throw new MalformedBytesException(
                     "Cannot decode " + recordName + ", before offset " + reader.offset() + ": " + e.getMessage(), e);
         }
         reader.end();

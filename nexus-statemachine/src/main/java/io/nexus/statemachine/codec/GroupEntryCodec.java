@@ -18,7 +18,7 @@ public final class GroupEntryCodec {
         return Framed.encode(VERSION, entry, GroupEntryCodec::write);
     }
 
-    /** Decodes a pool group, or throws {@link MalformedBytes}. */
+    /** Decodes a pool group, or throws {@link MalformedBytesException}. */
     public static GroupEntry decode(ByteBuffer buffer) {
         return Framed.decode(buffer, VERSION, "a pool group entry", GroupEntryCodec::read);
     }

@@ -19,7 +19,7 @@ public final class IncarnationCodec {
         return Framed.encode(VERSION, incarnation, IncarnationCodec::write);
     }
 
-    /** Decodes an incarnation, or throws {@link MalformedBytes}. */
+    /** Decodes an incarnation, or throws {@link MalformedBytesException}. */
     public static Incarnation decode(ByteBuffer buffer) {
         return Framed.decode(buffer, VERSION, "an incarnation", IncarnationCodec::read);
     }

@@ -31,7 +31,7 @@ public final class IspEntryCodec {
         return Framed.encode(VERSION, entry, IspEntryCodec::write);
     }
 
-    /** Decodes an ISP configuration, or throws {@link MalformedBytes}. */
+    /** Decodes an ISP configuration, or throws {@link MalformedBytesException}. */
     public static IspEntry decode(ByteBuffer buffer) {
         return Framed.decode(buffer, VERSION, "an ISP entry", IspEntryCodec::read);
     }

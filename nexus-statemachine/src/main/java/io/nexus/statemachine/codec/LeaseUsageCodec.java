@@ -74,7 +74,7 @@ public final class LeaseUsageCodec {
         }
     }
 
-    /** Throws {@link MalformedBytes} or IllegalArgumentException. */
+    /** Throws {@link MalformedBytesException} or IllegalArgumentException. */
     public static LeaseUsage read(ByteReader reader) {
         int flags = reader.vint(USAGE_FLAGS_MAX);
         long inferredAt = (flags & HAS_INFERENCE) != 0 ? reader.vint() : 0;

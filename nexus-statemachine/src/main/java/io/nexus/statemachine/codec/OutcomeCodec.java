@@ -41,7 +41,7 @@ public final class OutcomeCodec {
         return Framed.encode(VERSION, outcome, OutcomeCodec::write);
     }
 
-    /** Decodes an outcome, or throws {@link MalformedBytes}. */
+    /** Decodes an outcome, or throws {@link MalformedBytesException}. */
     public static Outcome decode(ByteBuffer buffer) {
         return Framed.decode(buffer, VERSION, "an outcome", OutcomeCodec::read);
     }

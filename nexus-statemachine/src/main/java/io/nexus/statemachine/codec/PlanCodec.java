@@ -15,7 +15,7 @@ public final class PlanCodec {
         return Framed.encode(VERSION, plan, PlanCodec::write);
     }
 
-    /** Decodes a topology, or throws {@link MalformedBytes}. */
+    /** Decodes a topology, or throws {@link MalformedBytesException}. */
     public static ClusterPlan decode(ByteBuffer buffer) {
         return Framed.decode(buffer, VERSION, "a cluster topology", PlanCodec::read);
     }

@@ -48,7 +48,7 @@ public final class PoolEntryCodec {
         return Framed.encode(VERSION, entry, PoolEntryCodec::write);
     }
 
-    /** Decodes a pool, or throws {@link MalformedBytes}. */
+    /** Decodes a pool, or throws {@link MalformedBytesException}. */
     public static PoolEntry decode(ByteBuffer buffer) {
         return Framed.decode(buffer, VERSION, "a pool entry", PoolEntryCodec::read);
     }

@@ -27,7 +27,7 @@ public final class RestartCodec {
         return writer.toByteArray();
     }
 
-    /** Throws {@link MalformedBytes} or IllegalArgumentException if the value is invalid. */
+    /** Throws {@link MalformedBytesException} or IllegalArgumentException if the value is invalid. */
     public static List<QueuedRestart> decodeRow(byte[] value) {
         ByteReader reader = new ByteReader(value);
         int version = reader.u8();

@@ -15,7 +15,7 @@ public final class TokenCodec {
         return Framed.encode(VERSION, tokens, (writer, list) -> ListCodec.write(writer, list, TokenCodec::write));
     }
 
-    /** Decodes the row, or throws {@link MalformedBytes}. */
+    /** Decodes the row, or throws {@link MalformedBytesException}. */
     public static List<JoinToken> decode(ByteBuffer buffer) {
         return Framed.decode(
                 buffer, VERSION, "the join tokens", in -> ListCodec.read(in, TOKEN_BYTES_MIN, TokenCodec::read));

@@ -12,7 +12,7 @@ public final class Invariant {
         }
     }
 
-    /** Returns the value, or throws {@link InvariantBroken} if it is null. */
+    /** Returns the value, or throws {@link InvariantBrokenException} if it is null. */
     public static <T> T present(@Nullable T value, String format, Object... args) {
         if (value == null) {
             throw violation(format, args);
@@ -21,13 +21,13 @@ public final class Invariant {
     }
 
     @SuppressWarnings("AnnotateFormatMethod") // This module does not depend on Error Prone's annotations.
-    private static InvariantBroken violation(String format, Object... args) {
-        return new InvariantBroken(String.format(format, args));
+    private static InvariantBrokenException violation(String format, Object... args) {
+        return new InvariantBrokenException(String.format(format, args));
     }
 
     /** Signals a violated invariant. Catch it only to stop and report, never to continue. */
-    public static final class InvariantBroken extends IllegalStateException {
-        InvariantBroken(String message) {
+    public static final class InvariantBrokenException extends IllegalStateException {
+        InvariantBrokenException(String message) {
             super("Invariant violated: " + message);
         }
     }

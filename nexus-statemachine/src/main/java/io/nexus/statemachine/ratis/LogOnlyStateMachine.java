@@ -1,7 +1,7 @@
 package io.nexus.statemachine.ratis;
 
 import io.nexus.statemachine.command.Batch;
-import io.nexus.statemachine.model.Invariant.InvariantBroken;
+import io.nexus.statemachine.model.Invariant.InvariantBrokenException;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Objects;
@@ -197,7 +197,7 @@ public abstract class LogOnlyStateMachine implements StateMachine, StateMachine.
      */
     final void failed(Throwable cause) {
         stopped = true;
-        if (cause instanceof InvariantBroken) {
+        if (cause instanceof InvariantBrokenException) {
             hooks.groupStopped(segment, cause);
         } else {
             hooks.fatal(segment, cause);

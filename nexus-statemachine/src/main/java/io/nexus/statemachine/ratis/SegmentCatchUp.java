@@ -2,7 +2,7 @@ package io.nexus.statemachine.ratis;
 
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.storage.SegmentStore;
-import io.nexus.statemachine.storage.StorageFailure;
+import io.nexus.statemachine.storage.StorageFailureException;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -255,7 +255,7 @@ final class SegmentCatchUp implements AutoCloseable {
                 replacingCorruptRows = false;
             }
             return true;
-        } catch (StorageFailure e) {
+        } catch (StorageFailureException e) {
             throw e;
         } catch (Exception e) {
             // Warn only occasionally: a node may wait for its peers for hours.

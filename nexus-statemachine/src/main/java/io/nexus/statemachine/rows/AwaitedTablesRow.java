@@ -68,7 +68,7 @@ public record AwaitedTablesRow(List<UnitRange> units, List<Awaited> bngs) {
         ranges.forEach(range -> out.vint(range.first()).vint(range.last()));
     }
 
-    /** Throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if the value is invalid. */
+    /** Throws {@link io.nexus.statemachine.codec.MalformedBytesException} or IllegalArgumentException if the value is invalid. */
     public static AwaitedTablesRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         if (in.u8() != VERSION) {

@@ -27,7 +27,7 @@ public record BindingRow(Allocation claimed) {
     }
 
     /**
-     * Decodes a row value, or throws {@link io.nexus.statemachine.codec.MalformedBytes} if the value is invalid.
+     * Decodes a row value, or throws {@link io.nexus.statemachine.codec.MalformedBytesException} if the value is invalid.
      */
     public static BindingRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);

@@ -44,7 +44,7 @@ public record BlockRow(String gateway, long releasedAtMillis, long ownLeases, lo
                 .toByteArray();
     }
 
-    /** Throws {@link io.nexus.statemachine.codec.MalformedBytes} if the value is invalid. */
+    /** Throws {@link io.nexus.statemachine.codec.MalformedBytesException} if the value is invalid. */
     public static BlockRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();

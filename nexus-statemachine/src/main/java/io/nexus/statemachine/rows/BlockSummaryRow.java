@@ -43,7 +43,7 @@ public record BlockSummaryRow(long pausedUntilMillis, long boundBlocks, long out
                 .toByteArray();
     }
 
-    /** Throws {@link io.nexus.statemachine.codec.MalformedBytes} if the value is invalid. */
+    /** Throws {@link io.nexus.statemachine.codec.MalformedBytesException} if the value is invalid. */
     public static BlockSummaryRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();

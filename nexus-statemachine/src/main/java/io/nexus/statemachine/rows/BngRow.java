@@ -188,7 +188,7 @@ public record BngRow(
         return out.toByteArray();
     }
 
-    /** Throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if the value is invalid. */
+    /** Throws {@link io.nexus.statemachine.codec.MalformedBytesException} or IllegalArgumentException if the value is invalid. */
     public static BngRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();

@@ -1,7 +1,7 @@
 package io.nexus.statemachine.rows;
 
 import io.nexus.crdt.ElementState;
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import io.nexus.statemachine.storage.RowUpdate;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -35,7 +35,7 @@ public final class CausalLengthCheck {
                     violations.add(
                             new Violation(RowKeys.instance(key), RowKeys.unit(key), before.length(), after.length()));
                 }
-            } catch (MalformedBytes e) {
+            } catch (MalformedBytesException e) {
                 // A corrupt row has no length to compare. Finding such rows is the job of the digests and the audit.
             }
         }

@@ -69,7 +69,7 @@ public record ClockRow(long offsetMillis, List<Step> steps) {
         return out.toByteArray();
     }
 
-    /** Returns {@link #NONE} for null, and throws {@link io.nexus.statemachine.codec.MalformedBytes} for an invalid value. */
+    /** Returns {@link #NONE} for null, and throws {@link io.nexus.statemachine.codec.MalformedBytesException} for an invalid value. */
     public static ClockRow decode(byte @Nullable [] value) {
         if (value == null) {
             return NONE;

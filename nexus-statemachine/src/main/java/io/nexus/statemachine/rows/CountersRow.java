@@ -94,7 +94,7 @@ public record CountersRow(
     }
 
     /**
-     * Decodes a row value, or throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if
+     * Decodes a row value, or throws {@link io.nexus.statemachine.codec.MalformedBytesException} or IllegalArgumentException if
      * the value is invalid.
      */
     public static CountersRow decode(byte[] value) {

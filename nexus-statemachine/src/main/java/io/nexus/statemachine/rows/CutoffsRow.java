@@ -2,7 +2,7 @@ package io.nexus.statemachine.rows;
 
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.storage.RowReader;
 import java.util.ArrayList;
@@ -125,7 +125,7 @@ public record CutoffsRow(List<Cutoff> cutoffs) {
     }
 
     /**
-     * Decodes a row value, or throws {@link MalformedBytes} or IllegalArgumentException if the value is invalid.
+     * Decodes a row value, or throws {@link MalformedBytesException} or IllegalArgumentException if the value is invalid.
      */
     public static CutoffsRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);

@@ -81,7 +81,7 @@ public record ExpiryGuardRow(
                 .toByteArray();
     }
 
-    /** Throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if the value is invalid. */
+    /** Throws {@link io.nexus.statemachine.codec.MalformedBytesException} or IllegalArgumentException if the value is invalid. */
     public static ExpiryGuardRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();

@@ -225,7 +225,7 @@ public record FormerRow(
     }
 
     /**
-     * Decodes a row value, or throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if
+     * Decodes a row value, or throws {@link io.nexus.statemachine.codec.MalformedBytesException} or IllegalArgumentException if
      * the value is invalid.
      */
     public static FormerRow decode(byte[] value) {

@@ -84,7 +84,7 @@ public record HistoryNoteRow(List<Doubt> doubts, @Nullable Session session) {
         return out.toByteArray();
     }
 
-    /** Throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if the value is invalid. */
+    /** Throws {@link io.nexus.statemachine.codec.MalformedBytesException} or IllegalArgumentException if the value is invalid. */
     public static HistoryNoteRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();

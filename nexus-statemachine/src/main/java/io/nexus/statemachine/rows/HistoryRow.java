@@ -106,7 +106,7 @@ public record HistoryRow(
     }
 
     /**
-     * Decodes a row value, or throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if
+     * Decodes a row value, or throws {@link io.nexus.statemachine.codec.MalformedBytesException} or IllegalArgumentException if
      * the value is invalid.
      */
     public static HistoryRow decode(byte[] value) {

@@ -169,7 +169,7 @@ public record LearningRow(Loss loss, Phase phase, long untilMillis, List<BngProg
         return out.toByteArray();
     }
 
-    /** Throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if the value is invalid. */
+    /** Throws {@link io.nexus.statemachine.codec.MalformedBytesException} or IllegalArgumentException if the value is invalid. */
     public static LearningRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();

@@ -2,7 +2,7 @@ package io.nexus.statemachine.rows;
 
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.LeaseUsageCodec;
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AllocType;
 import java.util.Arrays;
@@ -26,7 +26,7 @@ public final class LeaseIdentifiers {
             ByteReader second = skipHolder(after);
             return Arrays.equals(before, 1, first.offset(), after, 1, second.offset())
                     && Objects.equals(readLine(before, first), readLine(after, second));
-        } catch (MalformedBytes | IllegalArgumentException e) {
+        } catch (MalformedBytesException | IllegalArgumentException e) {
             return false; // the digest check detects a corrupt row
         }
     }
@@ -39,7 +39,7 @@ public final class LeaseIdentifiers {
         try {
             return Arrays.equals(UnitRow.subscriberBytes(lease), UnitRow.subscriberBytes(hold))
                     && Arrays.equals(readDuid(new ByteReader(lease)), readDuid(new ByteReader(hold)));
-        } catch (MalformedBytes e) {
+        } catch (MalformedBytesException e) {
             return false;
         }
     }

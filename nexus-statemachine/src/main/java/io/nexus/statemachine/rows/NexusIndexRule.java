@@ -1,6 +1,6 @@
 package io.nexus.statemachine.rows;
 
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import io.nexus.statemachine.storage.IndexRule;
 import java.util.OptionalLong;
 
@@ -15,7 +15,7 @@ public final class NexusIndexRule implements IndexRule {
             byte[] subscriber = UnitRow.subscriberBytes(value);
             boolean isIndexed = UnitRow.isAllocation(value) || FormerRow.isReclaimable(value);
             return isIndexed ? OptionalLong.of(SubscriberHash.of(subscriber)) : OptionalLong.empty();
-        } catch (MalformedBytes e) {
+        } catch (MalformedBytesException e) {
             return OptionalLong.empty(); // a corrupt row stays unindexed; the digest check will detect it
         }
     }
@@ -30,7 +30,7 @@ public final class NexusIndexRule implements IndexRule {
     public long[] lineKeys(byte[] value) {
         try {
             return LineKeys.of(UnitRow.decode(value));
-        } catch (MalformedBytes | IllegalArgumentException e) {
+        } catch (MalformedBytesException | IllegalArgumentException e) {
             return new long[0]; // the digest check will detect a corrupt row
         }
     }

@@ -133,7 +133,7 @@ public record OptInRow(
                 .toByteArray();
     }
 
-    /** Throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if the value is invalid. */
+    /** Throws {@link io.nexus.statemachine.codec.MalformedBytesException} or IllegalArgumentException if the value is invalid. */
     public static OptInRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         if (in.u8() != VERSION) {

@@ -56,7 +56,7 @@ public record PoolRow(PoolEntry entry, boolean sealed, long historyFromMillis) {
     }
 
     /**
-     * Decodes a row value, or throws {@link io.nexus.statemachine.codec.MalformedBytes} if the value is invalid.
+     * Decodes a row value, or throws {@link io.nexus.statemachine.codec.MalformedBytesException} if the value is invalid.
      */
     public static PoolRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);

@@ -54,7 +54,7 @@ public record Receipt(int fingerprint, Outcome outcome) {
         return writer.u32(Integer.toUnsignedLong(fingerprint)).bytes(OutcomeCodec.encode(outcome));
     }
 
-    /** Reads a receipt, or throws {@link io.nexus.statemachine.codec.MalformedBytes} if the input is malformed. */
+    /** Reads a receipt, or throws {@link io.nexus.statemachine.codec.MalformedBytesException} if the input is malformed. */
     public static Receipt read(ByteReader reader) {
         return new Receipt((int) reader.u32(), OutcomeCodec.decode(ByteBuffer.wrap(reader.bytes())));
     }

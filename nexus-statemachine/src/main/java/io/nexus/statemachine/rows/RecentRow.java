@@ -144,7 +144,7 @@ public record RecentRow(long clockMillis, List<Entry> entries) {
     }
 
     /**
-     * Decodes a row value, or throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if
+     * Decodes a row value, or throws {@link io.nexus.statemachine.codec.MalformedBytesException} or IllegalArgumentException if
      * the value is invalid.
      */
     public static RecentRow decode(byte[] value) {

@@ -50,7 +50,7 @@ public record RecoveryRow(
     }
 
     /**
-     * Decodes a row value, or throws {@link io.nexus.statemachine.codec.MalformedBytes} if the value is invalid.
+     * Decodes a row value, or throws {@link io.nexus.statemachine.codec.MalformedBytesException} if the value is invalid.
      */
     public static RecoveryRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);

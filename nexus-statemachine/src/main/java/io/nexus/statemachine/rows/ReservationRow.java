@@ -48,7 +48,7 @@ public record ReservationRow(
     }
 
     /**
-     * Decodes a row value, or throws {@link io.nexus.statemachine.codec.MalformedBytes} if the value is invalid.
+     * Decodes a row value, or throws {@link io.nexus.statemachine.codec.MalformedBytesException} if the value is invalid.
      */
     public static ReservationRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);

@@ -29,7 +29,7 @@ public record RestorationRow(Restoration restoration) {
     }
 
     /**
-     * Decodes a row value, or throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if
+     * Decodes a row value, or throws {@link io.nexus.statemachine.codec.MalformedBytesException} or IllegalArgumentException if
      * the value is invalid.
      */
     public static RestorationRow decode(byte[] value) {

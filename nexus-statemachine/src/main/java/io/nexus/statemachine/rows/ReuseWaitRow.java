@@ -21,7 +21,7 @@ public record ReuseWaitRow(long sinceMillis, String subscriber) {
         return new ByteWriter().u8(VERSION).vint(sinceMillis).string(subscriber).toByteArray();
     }
 
-    /** Throws {@link io.nexus.statemachine.codec.MalformedBytes} if the value is invalid. */
+    /** Throws {@link io.nexus.statemachine.codec.MalformedBytesException} if the value is invalid. */
     public static ReuseWaitRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         if (in.u8() != VERSION) {

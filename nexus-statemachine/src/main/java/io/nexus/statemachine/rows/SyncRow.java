@@ -205,7 +205,7 @@ public record SyncRow(
         }
     }
 
-    /** Throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if the value is invalid. */
+    /** Throws {@link io.nexus.statemachine.codec.MalformedBytesException} or IllegalArgumentException if the value is invalid. */
     public static SyncRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();

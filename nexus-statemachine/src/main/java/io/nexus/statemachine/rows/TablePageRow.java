@@ -38,7 +38,7 @@ public record TablePageRow(int digest, RoaringBitmap pending, NavigableMap<Integ
         }
     }
 
-    /** Throws {@link io.nexus.statemachine.codec.MalformedBytes} if the value is invalid. */
+    /** Throws {@link io.nexus.statemachine.codec.MalformedBytesException} if the value is invalid. */
     public static TablePageRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         if (in.u8() != VERSION) {

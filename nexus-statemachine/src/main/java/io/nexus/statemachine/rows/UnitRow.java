@@ -71,7 +71,7 @@ public sealed interface UnitRow permits AllocationRow, FormerRow {
     byte[] encode();
 
     /**
-     * Decodes a row value, or throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if
+     * Decodes a row value, or throws {@link io.nexus.statemachine.codec.MalformedBytesException} or IllegalArgumentException if
      * the value is invalid.
      */
     static UnitRow decode(byte[] value) {

@@ -82,7 +82,7 @@ public final class CorruptStoreReader implements AutoCloseable {
      * Copies the rows and the position of the target's segment, if this store has the segment.
      *
      * @return false if the segment is corrupt; the target then stays empty
-     * @throws StorageFailure if the target cannot be written
+     * @throws StorageFailureException if the target cannot be written
      */
     public boolean copyTo(SegmentStore target) {
         if (db == null) {
@@ -94,7 +94,7 @@ public final class CorruptStoreReader implements AutoCloseable {
                 copyRows(db, StoredPosition.decode(position), target);
             }
             return true;
-        } catch (RocksDBException | DigestMismatch e) {
+        } catch (RocksDBException | DigestMismatchException e) {
             LOG.atWarn().log("Segment {} is unreadable: {}", target.segment(), e.getMessage());
             return false;
         }

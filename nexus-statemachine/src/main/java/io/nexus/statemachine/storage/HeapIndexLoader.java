@@ -48,7 +48,7 @@ final class HeapIndexLoader {
                 keepLoading = index.isResident(nextPart) || index.load(nextPart, this::readAndCount);
                 nextPart++;
             }
-        } catch (StorageFailure e) {
+        } catch (StorageFailureException e) {
             LOG.atWarn().setCause(e).log("Cannot load the subscriber index; subscriber lookups will read from disk");
             keepLoading = false;
         }

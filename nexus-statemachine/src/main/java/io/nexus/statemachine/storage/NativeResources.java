@@ -22,13 +22,13 @@ final class NativeResources {
 
     /** Closes every resource even if one fails, so that a failed final sync does not leave the database locked. */
     void close() {
-        StorageFailure failure = null;
+        StorageFailureException failure = null;
         while (!resources.isEmpty()) {
             try {
                 resources.pop().close();
             } catch (Exception e) {
                 if (failure == null) {
-                    failure = new StorageFailure("cannot close " + name, e);
+                    failure = new StorageFailureException("cannot close " + name, e);
                 } else {
                     failure.addSuppressed(e);
                 }

@@ -26,7 +26,7 @@ public interface NodeStore extends NodeRows, AutoCloseable {
      */
     List<Long> subscriberHashes(long from, int max);
 
-    /** Returns a non-blocking view whose reads throw {@link NotCached} if they would need the disk. */
+    /** Returns a non-blocking view whose reads throw {@link NotCachedException} if they would need the disk. */
     NodeRows cached();
 
     /** Sets the commit listener, replacing any previous one. */

@@ -43,7 +43,7 @@ final class RecordDatabase implements AutoCloseable {
         void fill(WriteBatch batch) throws RocksDBException;
     }
 
-    private RecordDatabase(Path directory, StoreOptions options, Consumer<StorageFailure> onSyncFailure)
+    private RecordDatabase(Path directory, StoreOptions options, Consumer<StorageFailureException> onSyncFailure)
             throws RocksDBException {
         boolean opened = false;
         try {
@@ -76,13 +76,13 @@ final class RecordDatabase implements AutoCloseable {
         }
     }
 
-    static RecordDatabase open(Path directory, StoreOptions options, Consumer<StorageFailure> onSyncFailure) {
+    static RecordDatabase open(Path directory, StoreOptions options, Consumer<StorageFailureException> onSyncFailure) {
         try {
             Files.createDirectories(directory);
             RocksLibrary.load(options.libraryDirectory());
             return new RecordDatabase(directory, options, onSyncFailure);
         } catch (RocksDBException | IOException e) {
-            throw new StorageFailure("cannot open the record store in " + directory, e);
+            throw new StorageFailureException("cannot open the record store in " + directory, e);
         }
     }
 
@@ -91,7 +91,7 @@ final class RecordDatabase implements AutoCloseable {
         try {
             return db.get(readOptions, key);
         } catch (RocksDBException e) {
-            throw new StorageFailure("cannot read from the record store", e);
+            throw new StorageFailureException("cannot read from the record store", e);
         } finally {
             guard.leave();
         }
@@ -107,7 +107,7 @@ final class RecordDatabase implements AutoCloseable {
                 walSyncer.markDirty();
             }
         } catch (RocksDBException e) {
-            throw new StorageFailure("cannot write to the record store", e);
+            throw new StorageFailureException("cannot write to the record store", e);
         } finally {
             guard.leave();
         }
@@ -155,7 +155,7 @@ final class RecordDatabase implements AutoCloseable {
     public void close() {
         guard.close();
         if (!guard.awaitFreed(CLOSE_TIMEOUT_NANOS)) {
-            throw new StorageFailure("the record store still has readers and will close when they finish");
+            throw new StorageFailureException("the record store still has readers and will close when they finish");
         }
     }
 

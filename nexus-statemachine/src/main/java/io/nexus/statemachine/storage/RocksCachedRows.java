@@ -3,7 +3,7 @@ package io.nexus.statemachine.storage;
 import io.nexus.statemachine.storage.RocksView.Holding;
 import java.util.List;
 
-/** Reads the latest rows from memory only, or throws {@link NotCached}. Thread-safe; never waits for the disk. */
+/** Reads the latest rows from memory only, or throws {@link NotCachedException}. Thread-safe; never waits for the disk. */
 final class RocksCachedRows implements NodeRows {
     private final RocksNodeStore store;
     private final RocksView cached;
@@ -27,7 +27,7 @@ final class RocksCachedRows implements NodeRows {
     public void holdings(long subscriberHash, HoldingVisitor visitor) {
         List<Holding> found = store.currentHoldings(cached, subscriberHash, RocksNodeStore.ANY_SEGMENT);
         if (found == null) {
-            throw new NotCached(); // a consistent read of index and rows needs a snapshot
+            throw new NotCachedException(); // a consistent read of index and rows needs a snapshot
         }
         found.forEach(holding -> visitor.row(holding.segment(), holding.key(), holding.value()));
     }

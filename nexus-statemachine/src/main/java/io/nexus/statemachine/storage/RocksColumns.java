@@ -36,7 +36,7 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * Owns the segment database and its column families. It translates RocksDB errors to {@link StorageFailure} and
+ * Owns the segment database and its column families. It translates RocksDB errors to {@link StorageFailureException} and
  * protects the native handles with a {@link NativeHandleGuard}. Thread-safe. Except for opening, callers must hold the
  * guard.
  */
@@ -76,7 +76,7 @@ final class RocksColumns {
     final int subscribersId;
     final int positionsId;
 
-    private RocksColumns(Path directory, StoreOptions options, Consumer<StorageFailure> onSyncFailure)
+    private RocksColumns(Path directory, StoreOptions options, Consumer<StorageFailureException> onSyncFailure)
             throws RocksDBException {
         boolean opened = false;
         heapIndex = new HeapIndex(HeapIndex.limitFor(Runtime.getRuntime().maxMemory()));
@@ -105,7 +105,7 @@ final class RocksColumns {
         }
     }
 
-    static RocksColumns open(Path directory, StoreOptions options, Consumer<StorageFailure> onSyncFailure) {
+    static RocksColumns open(Path directory, StoreOptions options, Consumer<StorageFailureException> onSyncFailure) {
         try {
             Files.createDirectories(directory);
             RocksLibrary.load(options.libraryDirectory());
@@ -118,7 +118,7 @@ final class RocksColumns {
                 throw e;
             }
         } catch (RocksDBException | IOException e) {
-            throw new StorageFailure("cannot open the store in " + directory, e);
+            throw new StorageFailureException("cannot open the store in " + directory, e);
         }
     }
 
@@ -179,15 +179,15 @@ final class RocksColumns {
 
     static RuntimeException cannotRead(RocksDBException e) {
         return e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete
-                ? new NotCached()
-                : new StorageFailure("cannot read from the store", e);
+                ? new NotCachedException()
+                : new StorageFailureException("cannot read from the store", e);
     }
 
     List<byte @Nullable []> getRows(List<byte[]> keys) {
         try {
             return db.multiGetAsList(latest, Collections.nCopies(keys.size(), rows()), keys);
         } catch (RocksDBException e) {
-            throw new StorageFailure("cannot read from the store", e);
+            throw new StorageFailureException("cannot read from the store", e);
         }
     }
 
@@ -197,7 +197,7 @@ final class RocksColumns {
             db.write(writeOptions, batch);
             walSyncer.markDirty();
         } catch (RocksDBException e) {
-            throw new StorageFailure("cannot write to the store", e);
+            throw new StorageFailureException("cannot write to the store", e);
         }
     }
 
@@ -205,7 +205,7 @@ final class RocksColumns {
         try {
             db.flush(flushOptions, handles);
         } catch (RocksDBException e) {
-            throw new StorageFailure("cannot flush the store", e);
+            throw new StorageFailureException("cannot flush the store", e);
         }
     }
 
@@ -218,7 +218,7 @@ final class RocksColumns {
                     db.getLongProperty("rocksdb.actual-delayed-write-rate") > 0
                             || db.getLongProperty("rocksdb.is-write-stopped") > 0);
         } catch (RocksDBException e) {
-            throw new StorageFailure("cannot read the store's statistics", e);
+            throw new StorageFailureException("cannot read the store's statistics", e);
         }
     }
 
@@ -310,7 +310,7 @@ final class RocksColumns {
             unknown.remove(new String(column.getName(), StandardCharsets.UTF_8));
         }
         if (!unknown.isEmpty()) {
-            throw new StorageFailure("the store in " + directory + " has unknown column families " + unknown);
+            throw new StorageFailureException("the store in " + directory + " has unknown column families " + unknown);
         }
     }
 
@@ -321,7 +321,7 @@ final class RocksColumns {
                 iterator.seekToFirst();
                 iterator.status();
                 if (iterator.isValid()) {
-                    throw new StorageFailure("the store has data but no format marker");
+                    throw new StorageFailureException("the store has data but no format marker");
                 }
             }
             try (WriteBatch batch = new WriteBatch()) {
@@ -330,7 +330,7 @@ final class RocksColumns {
             }
             flush();
         } else if (!Arrays.equals(format, FORMAT)) {
-            throw new StorageFailure("the store's format is '" + new String(format, StandardCharsets.UTF_8)
+            throw new StorageFailureException("the store's format is '" + new String(format, StandardCharsets.UTF_8)
                     + "', but this version supports '" + new String(FORMAT, StandardCharsets.UTF_8) + "'");
         }
     }

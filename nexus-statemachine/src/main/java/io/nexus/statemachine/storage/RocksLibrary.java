@@ -30,18 +30,18 @@ final class RocksLibrary {
         RocksDB.loadLibrary();
     }
 
-    private static StorageFailure explain(Path directory, Throwable failure) {
+    private static StorageFailureException explain(Path directory, Throwable failure) {
         String file = Environment.getJniLibraryFileName("rocksdb");
         String searchPath = System.getProperty("java.library.path", "");
         if (RocksDB.class.getResource("/" + file) != null) {
-            return new StorageFailure(
+            return new StorageFailureException(
                     "cannot load RocksDB's native library from " + directory
                             + ". If that file system is mounted noexec,"
                             + " install the Debian package or the tarball, or extract " + file
                             + " from the rocksdbjni jar into java.library.path (" + searchPath + ")",
                     failure);
         }
-        return new StorageFailure(
+        return new StorageFailureException(
                 "cannot load RocksDB's native library " + file + " from java.library.path (" + searchPath
                         + "). Install the package for " + System.getProperty("os.name") + " on "
                         + System.getProperty("os.arch")

@@ -58,7 +58,7 @@ public final class RocksNodeStore implements NodeStore {
      * Opens the store, or creates an empty one.
      *
      * @param directory a directory used only by this store; it is created if missing
-     * @throws StorageFailure if the store is locked by another process, is corrupt or has an unknown format
+     * @throws StorageFailureException if the store is locked by another process, is corrupt or has an unknown format
      */
     public static RocksNodeStore open(Path directory, IndexRule rule, StoreOptions options) {
         return open(
@@ -75,7 +75,7 @@ public final class RocksNodeStore implements NodeStore {
      *     writes fail
      */
     public static RocksNodeStore open(
-            Path directory, IndexRule rule, StoreOptions options, Consumer<StorageFailure> onSyncFailure) {
+            Path directory, IndexRule rule, StoreOptions options, Consumer<StorageFailureException> onSyncFailure) {
         RocksNodeStore store = new RocksNodeStore(RocksColumns.open(directory, options, onSyncFailure), rule);
         try {
             store.load();
@@ -102,7 +102,7 @@ public final class RocksNodeStore implements NodeStore {
         }
     }
 
-    /** Reads all table files, and throws {@link StorageFailure} if one is corrupt. */
+    /** Reads all table files, and throws {@link StorageFailureException} if one is corrupt. */
     public void verifyChecksums() {
         columns.enter();
         try {

@@ -70,7 +70,7 @@ final class RocksRecordSnapshot implements RecordSnapshot {
         try {
             return db.get(options, key);
         } catch (RocksDBException e) {
-            throw new StorageFailure("cannot read from the record store", e);
+            throw new StorageFailureException("cannot read from the record store", e);
         }
     }
 
@@ -124,7 +124,7 @@ final class RocksRecordSnapshot implements RecordSnapshot {
         private long add(List<Revision> page, byte[] key) {
             byte[] value = get(RecordKeys.text(RecordKeys.RECORD, new String(key, StandardCharsets.UTF_8)));
             if (value == null) {
-                throw new StorageFailure("the write index refers to a missing record");
+                throw new StorageFailureException("the write index refers to a missing record");
             }
             page.add(RevisionCodec.decode(value));
             return value.length;

@@ -49,7 +49,7 @@ public final class RocksRecordStore implements RecordDisk {
      * Opens the store, or creates an empty one.
      *
      * @param directory a directory used only by this store; it is created if missing
-     * @throws StorageFailure if the store is locked by another process, is corrupt or has an unknown format
+     * @throws StorageFailureException if the store is locked by another process, is corrupt or has an unknown format
      */
     public static RocksRecordStore open(Path directory, StoreOptions options) {
         return open(
@@ -62,7 +62,8 @@ public final class RocksRecordStore implements RecordDisk {
      * @param onSyncFailure called once, on a background thread, if the write-ahead log cannot be synced; all later
      *     writes fail
      */
-    public static RocksRecordStore open(Path directory, StoreOptions options, Consumer<StorageFailure> onSyncFailure) {
+    public static RocksRecordStore open(
+            Path directory, StoreOptions options, Consumer<StorageFailureException> onSyncFailure) {
         RocksRecordStore store = new RocksRecordStore(RecordDatabase.open(directory, options, onSyncFailure));
         try {
             store.load();
@@ -73,13 +74,13 @@ public final class RocksRecordStore implements RecordDisk {
         }
     }
 
-    /** Reads all table files, and throws {@link StorageFailure} if one is corrupt. */
+    /** Reads all table files, and throws {@link StorageFailureException} if one is corrupt. */
     public void verifyChecksums() {
         RocksDB db = database.enter();
         try {
             db.verifyChecksum();
         } catch (RocksDBException e) {
-            throw new StorageFailure("cannot read from the record store", e);
+            throw new StorageFailureException("cannot read from the record store", e);
         } finally {
             database.leave();
         }
@@ -90,8 +91,9 @@ public final class RocksRecordStore implements RecordDisk {
         if (format == null) {
             database.write(batch -> batch.put(RecordKeys.FORMAT, FORMAT), true);
         } else if (!Arrays.equals(format, FORMAT)) {
-            throw new StorageFailure("the record store's format is '" + new String(format, StandardCharsets.UTF_8)
-                    + "', but this version supports '" + new String(FORMAT, StandardCharsets.UTF_8) + "'");
+            throw new StorageFailureException(
+                    "the record store's format is '" + new String(format, StandardCharsets.UTF_8)
+                            + "', but this version supports '" + new String(FORMAT, StandardCharsets.UTF_8) + "'");
         }
         byte[] stored = database.get(RecordKeys.STATE);
         state = stored == null ? RecordState.EMPTY : StateCodec.decode(stored);

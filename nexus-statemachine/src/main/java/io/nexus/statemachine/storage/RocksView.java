@@ -131,7 +131,7 @@ final class RocksView {
     @Nullable
     List<Holding> holdings(List<byte[]> rowKeys, long hash, IntPredicate prefixFilter) {
         if (rowKeys.size() > rowsMax) {
-            throw new NotCached();
+            throw new NotCachedException();
         }
         List<Holding> found = new ArrayList<>(rowKeys.size());
         for (byte[] rowKey : rowKeys) {

@@ -60,11 +60,11 @@ final class RowTotals {
                 live);
     }
 
-    /** Returns the position if it matches these totals, or throws {@link DigestMismatch}. */
+    /** Returns the position if it matches these totals, or throws {@link DigestMismatchException}. */
     Position verify(Position expected) {
         Position computed = applyTo(expected);
         if (!computed.equals(expected)) {
-            throw new DigestMismatch(expected, computed);
+            throw new DigestMismatchException(expected, computed);
         }
         return computed;
     }

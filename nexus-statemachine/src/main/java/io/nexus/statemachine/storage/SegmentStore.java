@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * This node's replica of one segment. Voting and read replicas use the same format.
  *
  * <p>One writer at a time (the Raft updater or the feed) calls commit, advance and install; any thread may read. All
- * calls may block on disk. After a {@link StorageFailure} the node must stop; nothing is retried. Arrays passed to the
+ * calls may block on disk. After a {@link StorageFailureException} the node must stop; nothing is retried. Arrays passed to the
  * store must not be modified afterwards.
  */
 public interface SegmentStore extends Rows {
@@ -43,7 +43,7 @@ public interface SegmentStore extends Rows {
      * may be the first of a newer incarnation.
      *
      * @return the stored position, equal to {@code step.after()}
-     * @throws DigestMismatch if digest or live count would differ from the change set's; nothing is written
+     * @throws DigestMismatchException if digest or live count would differ from the change set's; nothing is written
      */
     Position commitStep(Step step);
 
@@ -72,7 +72,7 @@ public interface SegmentStore extends Rows {
      *
      * @param found a recount of this store's current rows
      * @param position the resulting position: equal or ahead on the same branch, or on a newer incarnation
-     * @throws DigestMismatch if the corrected rows would not match the position; nothing is written
+     * @throws DigestMismatchException if the corrected rows would not match the position; nothing is written
      * @throws IllegalArgumentException if the position is behind, or the store was written after the recount
      */
     void correct(Recount found, Position position, List<RowChange> changes);
@@ -148,7 +148,7 @@ public interface SegmentStore extends Rows {
          * Makes the new rows current and flushes them, so that they survive a crash once the call returns. If the store
          * is already at the same seq with a larger log index, it keeps that index.
          *
-         * @throws DigestMismatch if the position's digest or live count does not match the rows
+         * @throws DigestMismatchException if the position's digest or live count does not match the rows
          * @throws IllegalArgumentException if the position has a lower seq and a lower log index than the store's position on
          *     the same branch, or belongs to another segment
          */

@@ -31,7 +31,7 @@ record StoredPosition(int generation, Position position) {
 
     static StoredPosition decode(byte[] bytes) {
         if (bytes.length != BYTES) {
-            throw new StorageFailure("a stored position has the wrong length: " + bytes.length + " bytes");
+            throw new StorageFailureException("a stored position has the wrong length: " + bytes.length + " bytes");
         }
         ByteBuffer in = ByteBuffer.wrap(bytes);
         int generation = in.getShort() & 0xffff;

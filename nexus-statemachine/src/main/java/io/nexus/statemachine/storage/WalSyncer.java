@@ -30,16 +30,16 @@ final class WalSyncer implements AutoCloseable {
     }
 
     private final Sync sync;
-    private final Consumer<StorageFailure> onFailure;
+    private final Consumer<StorageFailureException> onFailure;
     private final ScheduledExecutorService timer;
     private final AtomicBoolean dirty = new AtomicBoolean();
-    private volatile @Nullable StorageFailure failure;
+    private volatile @Nullable StorageFailureException failure;
     /**
      * Guarded by this object's monitor. A sync also holds the monitor, so the database cannot be freed during a sync.
      */
     private boolean closed;
 
-    private WalSyncer(String threadName, Sync sync, Consumer<StorageFailure> onFailure) {
+    private WalSyncer(String threadName, Sync sync, Consumer<StorageFailureException> onFailure) {
         this.sync = sync;
         this.onFailure = onFailure;
         this.timer = Executors.newSingleThreadScheduledExecutor(task -> {
@@ -51,18 +51,19 @@ final class WalSyncer implements AutoCloseable {
 
     /** @param onFailure called on the background thread */
     @SuppressWarnings("FutureReturnValueIgnored") // the task reports its own failure and ends with the timer
-    static WalSyncer start(String threadName, Duration interval, Sync sync, Consumer<StorageFailure> onFailure) {
+    static WalSyncer start(
+            String threadName, Duration interval, Sync sync, Consumer<StorageFailureException> onFailure) {
         WalSyncer syncer = new WalSyncer(threadName, sync, onFailure);
         long nanos = interval.toNanos();
         syncer.timer.scheduleAtFixedRate(syncer::syncInBackground, nanos, nanos, TimeUnit.NANOSECONDS);
         return syncer;
     }
 
-    /** Call before a write. Throws {@link StorageFailure} if a sync has failed. */
+    /** Call before a write. Throws {@link StorageFailureException} if a sync has failed. */
     void checkHealthy() {
-        StorageFailure failed = failure;
+        StorageFailureException failed = failure;
         if (failed != null) {
-            throw new StorageFailure("cannot write after a failed sync", failed);
+            throw new StorageFailureException("cannot write after a failed sync", failed);
         }
     }
 
@@ -74,7 +75,7 @@ final class WalSyncer implements AutoCloseable {
     private void syncInBackground() {
         try {
             syncIfDirty();
-        } catch (StorageFailure e) {
+        } catch (StorageFailureException e) {
             onFailure.accept(e);
         }
     }
@@ -86,7 +87,7 @@ final class WalSyncer implements AutoCloseable {
         try {
             sync.run();
         } catch (RocksDBException | RuntimeException e) {
-            StorageFailure failed = new StorageFailure("cannot sync the write-ahead log", e);
+            StorageFailureException failed = new StorageFailureException("cannot sync the write-ahead log", e);
             failure = failed;
             throw failed;
         }

@@ -17,7 +17,7 @@ import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.Credential.Kind;
 import io.nexus.statemachine.model.Credential.Limits;
 import io.nexus.statemachine.model.Expiry;
-import io.nexus.statemachine.model.Invariant.InvariantBroken;
+import io.nexus.statemachine.model.Invariant.InvariantBrokenException;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.Role;
 import io.nexus.statemachine.storage.RowUpdate;
@@ -185,7 +185,7 @@ final class CredentialRegistryTest {
         catalogue.rows.commit(
                 List.of(new RowUpdate(CatalogueKeys.credential(2), null, CredentialCodec.encode(key("a", 2)))));
         assertThatThrownBy(() -> new CatalogueEngine().load(catalogue.rows, null))
-                .isInstanceOf(InvariantBroken.class);
+                .isInstanceOf(InvariantBrokenException.class);
     }
 
     private Outcome at(long millis, Command command) {

@@ -81,14 +81,15 @@ class ByteReaderTest {
     void vint_malformed_isRefused(String hex) {
         ByteReader reader = new ByteReader(HexFormat.of().parseHex(hex));
 
-        assertThatThrownBy(reader::vint).isInstanceOf(MalformedBytes.class);
+        assertThatThrownBy(reader::vint).isInstanceOf(MalformedBytesException.class);
     }
 
     @Test
     void lengths_beyondWhatIsLeft_areRefusedBeforeAnythingIsAllocated() {
         byte[] huge = new ByteWriter().vint(Integer.MAX_VALUE).toByteArray();
 
-        assertThatThrownBy(() -> new ByteReader(huge).bytes(Integer.MAX_VALUE)).isInstanceOf(MalformedBytes.class);
+        assertThatThrownBy(() -> new ByteReader(huge).bytes(Integer.MAX_VALUE))
+                .isInstanceOf(MalformedBytesException.class);
         assertThatThrownBy(() -> new ByteReader(huge).string(100)).hasMessageContaining("exceeds the limit of 100");
         assertThatThrownBy(() -> new ByteReader(huge).count(1)).hasMessageContaining("exceeds the limit of 0");
     }
@@ -97,13 +98,13 @@ class ByteReaderTest {
     void text_notUtf8_isRefused() {
         byte[] bytes = {2, (byte) 0xc3, 0x28};
 
-        assertThatThrownBy(() -> new ByteReader(bytes).string(10)).isInstanceOf(MalformedBytes.class);
+        assertThatThrownBy(() -> new ByteReader(bytes).string(10)).isInstanceOf(MalformedBytesException.class);
     }
 
     @Test
     void end_withBytesLeft_isRefused() {
         assertThatThrownBy(() -> new ByteReader(new byte[] {1}).end())
                 .hasMessage("The input has 1 trailing byte, at offset 0");
-        assertThatThrownBy(() -> new ByteReader(new byte[] {2}).bool()).isInstanceOf(MalformedBytes.class);
+        assertThatThrownBy(() -> new ByteReader(new byte[] {2}).bool()).isInstanceOf(MalformedBytesException.class);
     }
 }

@@ -28,10 +28,10 @@ class CodecProperties {
             byte[] bytes = codec.encoded(random);
             for (int length = 0; length < bytes.length; length++) {
                 byte[] cut = Arrays.copyOf(bytes, length);
-                assertThatThrownBy(() -> codec.decode(cut)).isInstanceOf(MalformedBytes.class);
+                assertThatThrownBy(() -> codec.decode(cut)).isInstanceOf(MalformedBytesException.class);
             }
             assertThatThrownBy(() -> codec.decode(Arrays.copyOf(bytes, bytes.length + 1)))
-                    .isInstanceOf(MalformedBytes.class);
+                    .isInstanceOf(MalformedBytesException.class);
         });
     }
 
@@ -75,7 +75,7 @@ class CodecProperties {
         T decoded;
         try {
             decoded = codec.decode(bytes);
-        } catch (MalformedBytes expected) {
+        } catch (MalformedBytesException expected) {
             return;
         }
         assertThat(codec.encode().apply(decoded)).isEqualTo(bytes);

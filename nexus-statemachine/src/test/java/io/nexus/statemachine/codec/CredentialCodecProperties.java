@@ -42,7 +42,7 @@ final class CredentialCodecProperties {
                         || command instanceof CredentialCommand.RestoreCredential;
                 assertThat(command.requiredFeatureLevel()).isEqualTo(storesCredential ? level : FeatureLevel.LEVEL_1);
                 ByteBuffer truncated = ByteBuffer.wrap(bytes, 0, random.nextInt(bytes.length));
-                assertThatThrownBy(() -> CommandCodec.decode(truncated)).isInstanceOf(MalformedBytes.class);
+                assertThatThrownBy(() -> CommandCodec.decode(truncated)).isInstanceOf(MalformedBytesException.class);
             }
             Outcome outcome = new Outcome.CredentialAccepted(random.nextBoolean(), credential);
             assertThat(OutcomeCodec.decode(ByteBuffer.wrap(OutcomeCodec.encode(outcome))))

@@ -50,7 +50,7 @@ final class DedupCodecTest {
     void nestedWrappers_areMalformed() {
         for (String hex : List.of("024705470507", "024600000000470507", "024600000000460000000007")) {
             assertThatThrownBy(() -> CommandCodec.decode(ByteBuffer.wrap(HEX.parseHex(hex))))
-                    .isInstanceOf(MalformedBytes.class);
+                    .isInstanceOf(MalformedBytesException.class);
         }
     }
 

@@ -239,7 +239,7 @@ class GoldenCodecTest {
         bytes[0] = 1;
 
         assertThatThrownBy(() -> BatchCodec.decode(ByteBuffer.wrap(bytes)))
-                .isInstanceOf(MalformedBytes.class)
+                .isInstanceOf(MalformedBytesException.class)
                 .hasMessage("Format version 1 of a batch is not supported; expected version 2, at offset 1");
     }
 
@@ -258,7 +258,7 @@ class GoldenCodecTest {
     void command_malformed_isRefused(String hex) {
         assertThatThrownBy(
                         () -> CommandCodec.decode(ByteBuffer.wrap(HexFormat.of().parseHex(hex))))
-                .isInstanceOf(MalformedBytes.class);
+                .isInstanceOf(MalformedBytesException.class);
     }
 
     @Test

@@ -75,7 +75,8 @@ class RestoreCodecTest {
     void aCommand_hasOneEncoding() {
         String pool = hex(PoolEntryCodec.encode(POOL)).substring(2);
         byte[] other = HexFormat.of().parseHex("021e08" + pool + "01fffffffffffffffe06ac0250" + "00");
-        assertThatThrownBy(() -> CommandCodec.decode(ByteBuffer.wrap(other))).isInstanceOf(MalformedBytes.class);
+        assertThatThrownBy(() -> CommandCodec.decode(ByteBuffer.wrap(other)))
+                .isInstanceOf(MalformedBytesException.class);
     }
 
     @Test
@@ -105,6 +106,6 @@ class RestoreCodecTest {
         assertThat(hex(row.encode())).isEqualTo("0100000000000000090101ac0201");
         assertThat(RestorationRow.decode(row.encode())).isEqualTo(row);
         assertThatThrownBy(() -> RestorationRow.decode(HexFormat.of().parseHex("0100000000000000090501ac0201")))
-                .isInstanceOf(MalformedBytes.class);
+                .isInstanceOf(MalformedBytesException.class);
     }
 }

@@ -73,7 +73,7 @@ final class SessionCodecTest {
                 .isEqualTo(command);
         for (int length = 0; length < bytes.length; length++) {
             ByteBuffer cut = ByteBuffer.wrap(Arrays.copyOf(bytes, length));
-            assertThatThrownBy(() -> CommandCodec.decode(cut)).isInstanceOf(MalformedBytes.class);
+            assertThatThrownBy(() -> CommandCodec.decode(cut)).isInstanceOf(MalformedBytesException.class);
         }
     }
 
@@ -213,7 +213,7 @@ final class SessionCodecTest {
         ByteBuffer bytes = ByteBuffer.wrap(HEX.parseHex("026b01" + BNG_BYTES + "00020300"));
 
         assertThatThrownBy(() -> CommandCodec.decode(bytes))
-                .isInstanceOf(MalformedBytes.class)
+                .isInstanceOf(MalformedBytesException.class)
                 .hasMessageContaining("event time");
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.crdt.RowChange;
 import io.nexus.statemachine.codec.CommandCodec;
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import io.nexus.statemachine.command.Batch;
 import io.nexus.statemachine.command.BindingCommand;
 import io.nexus.statemachine.command.Command;
@@ -134,7 +134,7 @@ final class OutOfRangeCommandTest {
         try {
             CommandCodec.decode(ByteBuffer.wrap(CommandCodec.encode(command)));
             return CommandLimits.fieldOutOfRange(command) == null;
-        } catch (IllegalArgumentException | MalformedBytes e) {
+        } catch (IllegalArgumentException | MalformedBytesException e) {
             return false;
         }
     }

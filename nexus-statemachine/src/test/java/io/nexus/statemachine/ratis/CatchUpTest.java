@@ -9,7 +9,7 @@ import io.nexus.crdt.Position;
 import io.nexus.statemachine.storage.InMemoryNodeStore;
 import io.nexus.statemachine.storage.SegmentStore;
 import io.nexus.statemachine.storage.SegmentStore.Install;
-import io.nexus.statemachine.storage.StorageFailure;
+import io.nexus.statemachine.storage.StorageFailureException;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
@@ -188,7 +188,7 @@ class CatchUpTest {
             return minIndex;
         };
         catchUp.require(20);
-        assertThatThrownBy(() -> catchUp.await(() -> false)).hasCauseInstanceOf(StorageFailure.class);
+        assertThatThrownBy(() -> catchUp.await(() -> false)).hasCauseInstanceOf(StorageFailureException.class);
         assertThat(fatal).hasSize(1);
         assertThat(asked).hasSize(1);
     }

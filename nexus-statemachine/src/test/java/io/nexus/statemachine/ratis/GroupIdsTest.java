@@ -3,7 +3,7 @@ package io.nexus.statemachine.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.nexus.statemachine.model.Invariant.InvariantBroken;
+import io.nexus.statemachine.model.Invariant.InvariantBrokenException;
 import java.util.UUID;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.junit.jupiter.api.Test;
@@ -31,8 +31,8 @@ class GroupIdsTest {
 
     @Test
     void of_segmentOutOfRange_breaks() {
-        assertThatThrownBy(() -> GroupIds.of(CLUSTER, 65536)).isInstanceOf(InvariantBroken.class);
-        assertThatThrownBy(() -> GroupIds.of(CLUSTER, -1)).isInstanceOf(InvariantBroken.class);
+        assertThatThrownBy(() -> GroupIds.of(CLUSTER, 65536)).isInstanceOf(InvariantBrokenException.class);
+        assertThatThrownBy(() -> GroupIds.of(CLUSTER, -1)).isInstanceOf(InvariantBrokenException.class);
     }
 
     @Test
@@ -48,6 +48,6 @@ class GroupIdsTest {
                 .isTrue();
         assertThat(GroupIds.term(1, 7)).isEqualTo(7);
         assertThat(GroupIds.term(2, 1)).isGreaterThan(GroupIds.term(1, Integer.MAX_VALUE));
-        assertThatThrownBy(() -> GroupIds.of(CLUSTER, 1, 0)).isInstanceOf(InvariantBroken.class);
+        assertThatThrownBy(() -> GroupIds.of(CLUSTER, 1, 0)).isInstanceOf(InvariantBrokenException.class);
     }
 }

@@ -13,7 +13,7 @@ import io.nexus.statemachine.command.Envelope;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.engine.Applied;
 import io.nexus.statemachine.engine.Engine;
-import io.nexus.statemachine.model.Invariant.InvariantBroken;
+import io.nexus.statemachine.model.Invariant.InvariantBrokenException;
 import io.nexus.statemachine.storage.InMemoryNodeStore;
 import io.nexus.statemachine.storage.RowUpdate;
 import io.nexus.statemachine.storage.Rows;
@@ -103,13 +103,13 @@ class LogApplierTest {
     @Test
     void apply_withAnotherNumberOfOutcomes_breaks() {
         answer = new Applied(5, List.of(), List.of());
-        assertThatThrownBy(() -> applier.apply(3, 7, batch())).isInstanceOf(InvariantBroken.class);
+        assertThatThrownBy(() -> applier.apply(3, 7, batch())).isInstanceOf(InvariantBrokenException.class);
         assertThat(store.position()).isNull();
     }
 
     @Test
     void genesis_ofAnotherSegment_breaks() {
         assertThatThrownBy(() -> new LogApplier(store, Position.start(5, 1, 99), 1, new Scripted(), steps::add))
-                .isInstanceOf(InvariantBroken.class);
+                .isInstanceOf(InvariantBrokenException.class);
     }
 }

@@ -3,7 +3,7 @@ package io.nexus.statemachine.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Attachment;
@@ -145,7 +145,7 @@ class AllocationRowTest {
         byte[] good = lease(new Identity("CPE", new byte[] {1, 2}, 3), MAC).encode();
         for (int length = 0; length < good.length; length++) {
             byte[] cut = java.util.Arrays.copyOf(good, length);
-            assertThatThrownBy(() -> AllocationRow.decode(cut)).isInstanceOf(MalformedBytes.class);
+            assertThatThrownBy(() -> AllocationRow.decode(cut)).isInstanceOf(MalformedBytesException.class);
         }
         byte[] later = good.clone();
         later[0] = 1;

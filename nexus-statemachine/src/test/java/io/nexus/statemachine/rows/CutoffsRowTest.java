@@ -3,7 +3,7 @@ package io.nexus.statemachine.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import io.nexus.statemachine.engine.MapRows;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
@@ -44,7 +44,7 @@ class CutoffsRowTest {
         assertThat(CutoffsRow.decode(good)).isEqualTo(ROW);
         for (int length = 0; length < good.length; length++) {
             byte[] cut = Arrays.copyOf(good, length);
-            assertThatThrownBy(() -> CutoffsRow.decode(cut)).isInstanceOf(MalformedBytes.class);
+            assertThatThrownBy(() -> CutoffsRow.decode(cut)).isInstanceOf(MalformedBytesException.class);
         }
     }
 

@@ -3,7 +3,7 @@ package io.nexus.statemachine.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.rows.FormerRow.Kind;
 import java.util.Arrays;
@@ -42,7 +42,7 @@ class FormerRowTest {
         byte[] good = row(Kind.KEPT, new Identity("CPE", new byte[] {1, 2}, 3)).encode();
         for (int length = 0; length < good.length; length++) {
             byte[] cut = Arrays.copyOf(good, length);
-            assertThatThrownBy(() -> FormerRow.decode(cut)).isInstanceOf(MalformedBytes.class);
+            assertThatThrownBy(() -> FormerRow.decode(cut)).isInstanceOf(MalformedBytesException.class);
         }
         byte[] version = good.clone();
         version[0] = 1;

@@ -3,7 +3,7 @@ package io.nexus.statemachine.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.EndReason;
@@ -39,7 +39,7 @@ class HistoryRowTest {
             assertThat(HistoryRow.decode(good)).usingRecursiveComparison().isEqualTo(row);
             for (int length = 0; length < good.length; length++) {
                 byte[] cut = Arrays.copyOf(good, length);
-                assertThatThrownBy(() -> HistoryRow.decode(cut)).isInstanceOf(MalformedBytes.class);
+                assertThatThrownBy(() -> HistoryRow.decode(cut)).isInstanceOf(MalformedBytesException.class);
             }
         }
         assertThatThrownBy(() -> HistoryRow.decode(new byte[] {9, 1})).hasMessageContaining("version 9");

@@ -3,7 +3,7 @@ package io.nexus.statemachine.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
 import io.nexus.statemachine.model.AllocType;
@@ -71,7 +71,7 @@ class RecentRowTest {
         byte[] good = RECENT.encode();
         for (int length = 0; length < good.length; length++) {
             byte[] cut = Arrays.copyOf(good, length);
-            assertThatThrownBy(() -> RecentRow.decode(cut)).isInstanceOf(MalformedBytes.class);
+            assertThatThrownBy(() -> RecentRow.decode(cut)).isInstanceOf(MalformedBytesException.class);
         }
         byte[] later = good.clone();
         later[0] = 2;

@@ -3,7 +3,7 @@ package io.nexus.statemachine.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import org.junit.jupiter.api.Test;
 
 final class RecoveryRowTest {
@@ -15,6 +15,6 @@ final class RecoveryRowTest {
 
         bytes[1] = (byte) 0x80;
 
-        assertThatThrownBy(() -> RecoveryRow.decode(bytes)).isInstanceOf(MalformedBytes.class);
+        assertThatThrownBy(() -> RecoveryRow.decode(bytes)).isInstanceOf(MalformedBytesException.class);
     }
 }

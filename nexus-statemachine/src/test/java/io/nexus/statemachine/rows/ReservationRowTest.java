@@ -3,7 +3,7 @@ package io.nexus.statemachine.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import io.nexus.statemachine.model.Claimant;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
@@ -17,7 +17,7 @@ class ReservationRowTest {
         assertThat(ReservationRow.decode(good)).isEqualTo(ROW);
         for (int length = 0; length < good.length; length++) {
             byte[] cut = Arrays.copyOf(good, length);
-            assertThatThrownBy(() -> ReservationRow.decode(cut)).isInstanceOf(MalformedBytes.class);
+            assertThatThrownBy(() -> ReservationRow.decode(cut)).isInstanceOf(MalformedBytesException.class);
         }
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.crdt.Rounds;
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import io.nexus.statemachine.codec.OutcomeCodec;
 import io.nexus.statemachine.codec.RandomModel;
 import io.nexus.statemachine.command.Outcome;
@@ -97,7 +97,7 @@ final class SyncRowProperties {
     private static <T> void assertDecodes(T value, byte[] bytes, Function<byte[], T> decoder, SplittableRandom random) {
         assertThat(decoder.apply(bytes)).isEqualTo(value);
         assertThatThrownBy(() -> decoder.apply(Arrays.copyOf(bytes, random.nextInt(bytes.length))))
-                .isInstanceOf(MalformedBytes.class);
+                .isInstanceOf(MalformedBytesException.class);
     }
 
     private static TableChecks checks(SplittableRandom random) {

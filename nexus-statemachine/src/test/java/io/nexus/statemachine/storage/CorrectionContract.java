@@ -75,7 +75,7 @@ abstract class CorrectionContract extends StoreContract {
         assertThatThrownBy(() -> segment.correct(recount(), early, none)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> segment.correct(old, now, none)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> segment.correct(recount(), now, List.of(new RowChange(poolKey(9), value(1)))))
-                .isInstanceOf(DigestMismatch.class);
+                .isInstanceOf(DigestMismatchException.class);
         assertThat(position()).isEqualTo(now);
         assertThat(text(segment)).hasSize(3);
     }

@@ -29,7 +29,7 @@ final class CorruptStoreReaderTest {
     void ioError_isCorruption_onlyForARead(String message, boolean expected) {
         var cause = new RocksDBException(new Status(Status.Code.IOError, Status.SubCode.None, message));
 
-        assertThat(CorruptStoreReader.isCorruption(new StorageFailure("failed", cause)))
+        assertThat(CorruptStoreReader.isCorruption(new StorageFailureException("failed", cause)))
                 .isEqualTo(expected);
     }
 

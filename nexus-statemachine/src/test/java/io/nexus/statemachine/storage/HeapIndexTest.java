@@ -123,9 +123,9 @@ final class HeapIndexTest {
     void aPartThatCannotBeRead_isNotKept_andCanBeReadLater() {
         write(500);
         assertThatThrownBy(() -> index.load(0, (from, to, entries) -> {
-                    throw new StorageFailure("a bad block", new IllegalStateException());
+                    throw new StorageFailureException("a bad block", new IllegalStateException());
                 }))
-                .isInstanceOf(StorageFailure.class);
+                .isInstanceOf(StorageFailureException.class);
         assertThat(index.load(1, (from, to, entries) -> false)).as("closed").isFalse();
         assertThat(index.residentParts()).isZero();
         for (int part = 0; part < HeapIndex.PARTS; part++) {

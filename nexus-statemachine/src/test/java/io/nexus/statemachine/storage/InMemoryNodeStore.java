@@ -191,7 +191,7 @@ public final class InMemoryNodeStore implements NodeStore {
     private void checkWritable() {
         checkOpen();
         if (broken) {
-            throw new StorageFailure("broken down by the test");
+            throw new StorageFailureException("broken down by the test");
         }
     }
 

@@ -74,9 +74,10 @@ abstract class InstallContract extends StoreContract {
         List<RowChange> rows = List.of(new RowChange(allocationKey(1), allocation(5, 1)));
         Position ahead = fitting(next(now, SEGMENT), rows);
 
-        assertThatThrownBy(() -> replaceBy(rows, label(ahead, Digest.ZERO, 1))).isInstanceOf(DigestMismatch.class);
+        assertThatThrownBy(() -> replaceBy(rows, label(ahead, Digest.ZERO, 1)))
+                .isInstanceOf(DigestMismatchException.class);
         assertThatThrownBy(() -> replaceBy(rows, label(ahead, ahead.digest(), 0)))
-                .isInstanceOf(DigestMismatch.class);
+                .isInstanceOf(DigestMismatchException.class);
         assertThatThrownBy(() -> replaceBy(rows, fitting(next(null, SEGMENT), rows)))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> replaceBy(rows, fitting(next(now, 4), rows)))

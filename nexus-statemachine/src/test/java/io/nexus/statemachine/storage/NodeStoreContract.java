@@ -15,7 +15,7 @@ import io.nexus.crdt.Digest;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.RowChange;
 import io.nexus.crdt.Step;
-import io.nexus.statemachine.model.Invariant.InvariantBroken;
+import io.nexus.statemachine.model.Invariant.InvariantBrokenException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,10 +68,10 @@ abstract class NodeStoreContract extends StoreContract {
     @Test
     void commit_firstWrite_isSeqOneOrEmptySeqZero() {
         Position second = next(next(null, SEGMENT), SEGMENT);
-        assertThatThrownBy(() -> segment.commit(second, List.of())).isInstanceOf(InvariantBroken.class);
+        assertThatThrownBy(() -> segment.commit(second, List.of())).isInstanceOf(InvariantBrokenException.class);
         Position zero = Sample.genesis(SEGMENT).atLog(1, 0, 0);
         assertThatThrownBy(() -> segment.commit(zero, List.of(put(poolKey(1), null, value(1)))))
-                .isInstanceOf(InvariantBroken.class);
+                .isInstanceOf(InvariantBrokenException.class);
 
         assertThat(segment.commit(zero, List.of())).isEqualTo(zero);
         assertThat(commit(put(poolKey(1), null, value(1))).seq()).isEqualTo(1);
@@ -92,7 +92,7 @@ abstract class NodeStoreContract extends StoreContract {
         for (Position position : bad) {
             assertThatThrownBy(() -> segment.commit(position, rows))
                     .as("%s", position)
-                    .isInstanceOf(InvariantBroken.class);
+                    .isInstanceOf(InvariantBrokenException.class);
         }
         assertThat(segment.position()).isEqualTo(first);
         assertThat(segment.get(poolKey(2))).isNull();
@@ -104,9 +104,9 @@ abstract class NodeStoreContract extends StoreContract {
         Position first = commit(put(poolKey(1), null, value(1)));
         segment.advance(4, 9, 1000);
         assertThat(segment.position()).isEqualTo(first.atLog(4, 9, 1000));
-        assertThatThrownBy(() -> segment.advance(4, 9, 1000)).isInstanceOf(InvariantBroken.class);
-        assertThatThrownBy(() -> segment.advance(4, 10, 999)).isInstanceOf(InvariantBroken.class);
-        assertThatThrownBy(() -> store.segment(5).advance(4, 10, 999)).isInstanceOf(InvariantBroken.class);
+        assertThatThrownBy(() -> segment.advance(4, 9, 1000)).isInstanceOf(InvariantBrokenException.class);
+        assertThatThrownBy(() -> segment.advance(4, 10, 999)).isInstanceOf(InvariantBrokenException.class);
+        assertThatThrownBy(() -> store.segment(5).advance(4, 10, 999)).isInstanceOf(InvariantBrokenException.class);
         assertThat(position().index()).isEqualTo(9);
     }
 
@@ -153,7 +153,7 @@ abstract class NodeStoreContract extends StoreContract {
         commit(new RowUpdate(poolKey(1), value(2), null));
         Position wrong = label(next(position(), SEGMENT), sum, 0);
         Step refused = new Step(wrong, List.of(new RowChange(poolKey(2), value(1))));
-        assertThatThrownBy(() -> segment.commitStep(refused)).isInstanceOf(DigestMismatch.class);
+        assertThatThrownBy(() -> segment.commitStep(refused)).isInstanceOf(DigestMismatchException.class);
 
         assertThat(heard).containsExactly("1:false>true", "2:true>true", "3:true>false");
     }
@@ -216,7 +216,7 @@ abstract class NodeStoreContract extends StoreContract {
         for (Position wrong : List.of(
                 label(next(first, SEGMENT), sum.plus(new Digest(0, 1)), 0), label(next(first, SEGMENT), sum, 1))) {
             assertThatThrownBy(() -> segment.commitStep(new Step(wrong, changes)))
-                    .isInstanceOf(DigestMismatch.class);
+                    .isInstanceOf(DigestMismatchException.class);
         }
         assertThat(segment.position()).isEqualTo(first);
         assertThat(segment.get(poolKey(2))).isNull();

@@ -62,7 +62,9 @@ class RocksNodeStoreTest extends NodeStoreContract {
         columns.db().put("format".getBytes(StandardCharsets.UTF_8), "nexus-store 1".getBytes(StandardCharsets.UTF_8));
         columns.flush();
         store.close();
-        assertThatThrownBy(this::create).isInstanceOf(StorageFailure.class).hasMessageContaining("nexus-store 1");
+        assertThatThrownBy(this::create)
+                .isInstanceOf(StorageFailureException.class)
+                .hasMessageContaining("nexus-store 1");
         assertThatThrownBy(this::create).as("still refused, and not locked").hasMessageContaining("nexus-store 1");
     }
 
@@ -73,7 +75,9 @@ class RocksNodeStoreTest extends NodeStoreContract {
                 .createColumnFamily(new ColumnFamilyDescriptor("history".getBytes(StandardCharsets.UTF_8)))
                 .close();
         store.close();
-        assertThatThrownBy(this::create).isInstanceOf(StorageFailure.class).hasMessageContaining("history");
+        assertThatThrownBy(this::create)
+                .isInstanceOf(StorageFailureException.class)
+                .hasMessageContaining("history");
     }
 
     @Test
@@ -151,8 +155,8 @@ class RocksNodeStoreTest extends NodeStoreContract {
 
         store.flush();
         store = crash();
-        assertThatThrownBy(() -> store.cached().segment(1).get(key)).isInstanceOf(NotCached.class);
-        assertThatThrownBy(() -> cachedHoldings(4_000)).isInstanceOf(NotCached.class);
+        assertThatThrownBy(() -> store.cached().segment(1).get(key)).isInstanceOf(NotCachedException.class);
+        assertThatThrownBy(() -> cachedHoldings(4_000)).isInstanceOf(NotCachedException.class);
 
         assertThat(store.segment(1).get(key)).isEqualTo(row);
         assertThat(Sample.held(store, 4_000)).hasSize(1);
@@ -168,7 +172,7 @@ class RocksNodeStoreTest extends NodeStoreContract {
         }
         store.segment(1).commit(Sample.next(null, 1), rows);
 
-        assertThatThrownBy(() -> cachedHoldings(7)).isInstanceOf(NotCached.class);
+        assertThatThrownBy(() -> cachedHoldings(7)).isInstanceOf(NotCachedException.class);
         assertThat(Sample.held(store, 7)).hasSize(300);
     }
 
@@ -180,7 +184,7 @@ class RocksNodeStoreTest extends NodeStoreContract {
 
     @Test
     void open_twice_isRefused() {
-        assertThatThrownBy(this::create).isInstanceOf(StorageFailure.class);
+        assertThatThrownBy(this::create).isInstanceOf(StorageFailureException.class);
     }
 
     @Test
@@ -194,7 +198,7 @@ class RocksNodeStoreTest extends NodeStoreContract {
                 Files.delete(file);
             }
         }
-        assertThatThrownBy(this::create).isInstanceOf(StorageFailure.class);
+        assertThatThrownBy(this::create).isInstanceOf(StorageFailureException.class);
     }
 
     @Test
@@ -263,6 +267,6 @@ class RocksNodeStoreTest extends NodeStoreContract {
         var stored = new StoredPosition(65_535, position);
         assertThat(StoredPosition.decode(stored.encode())).isEqualTo(stored);
         assertThat(StoredPosition.generationAfter(65_535)).isEqualTo(1);
-        assertThatThrownBy(() -> StoredPosition.decode(new byte[3])).isInstanceOf(StorageFailure.class);
+        assertThatThrownBy(() -> StoredPosition.decode(new byte[3])).isInstanceOf(StorageFailureException.class);
     }
 }

@@ -27,7 +27,7 @@ public final class StoreDamage {
             }
             columns.write(batch);
         } catch (RocksDBException e) {
-            throw new StorageFailure("cannot damage", e);
+            throw new StorageFailureException("cannot damage", e);
         } finally {
             columns.leave();
         }
@@ -49,7 +49,7 @@ public final class StoreDamage {
             columns.write(batch);
             store.flush();
         } catch (RocksDBException e) {
-            throw new StorageFailure("cannot damage", e);
+            throw new StorageFailureException("cannot damage", e);
         } finally {
             columns.leave();
         }
@@ -69,7 +69,7 @@ public final class StoreDamage {
             }
             columns.write(batch);
         } catch (RocksDBException e) {
-            throw new StorageFailure("cannot damage", e);
+            throw new StorageFailureException("cannot damage", e);
         } finally {
             columns.leave();
         }

@@ -15,7 +15,7 @@ class WalSyncerTest {
     private static final Duration OFTEN = Duration.ofMillis(1);
 
     private final AtomicInteger syncs = new AtomicInteger();
-    private final List<StorageFailure> failures = new CopyOnWriteArrayList<>();
+    private final List<StorageFailureException> failures = new CopyOnWriteArrayList<>();
 
     @Test
     void write_isSyncedOnce_andAnIdleLogIsLeftAlone() {
@@ -45,7 +45,7 @@ class WalSyncerTest {
             syncer.markDirty();
             await().until(() -> !failures.isEmpty());
             assertThatThrownBy(syncer::checkHealthy)
-                    .isInstanceOf(StorageFailure.class)
+                    .isInstanceOf(StorageFailureException.class)
                     .hasRootCauseMessage("Input/output error");
             syncer.markDirty();
         }

@@ -23,7 +23,7 @@ import io.nexus.api.v1.RecordBackupRequest;
 import io.nexus.api.v1.RecordBackupResponse;
 import io.nexus.api.v1.RecordRows;
 import io.nexus.api.v1.SegmentRows;
-import io.nexus.crdt.CorruptBytes;
+import io.nexus.crdt.CorruptBytesException;
 import io.nexus.crdt.Digest;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.PositionCodec;
@@ -221,7 +221,7 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
                             .array()))
                     .setAgeMs(stalenessMillis)
                     .build());
-        } catch (CorruptBytes e) {
+        } catch (CorruptBytesException e) {
             throw corruptRecords();
         }
     }

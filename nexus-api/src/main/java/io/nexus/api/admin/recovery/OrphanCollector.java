@@ -5,7 +5,7 @@ import io.nexus.api.admin.recovery.replay.RecoveryFiles;
 import io.nexus.api.error.Problem;
 import io.nexus.api.replication.sink.ReplicaRowCursor;
 import io.nexus.crdt.Position;
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import io.nexus.statemachine.rows.AllocationRow;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -57,7 +57,7 @@ final class OrphanCollector {
                 }
             }
             return plan;
-        } catch (IOException | UncheckedIOException | MalformedBytes e) {
+        } catch (IOException | UncheckedIOException | MalformedBytesException e) {
             return plan; // The file exists but is unreadable. The rebuild reports that when it needs the file.
         }
     }

@@ -5,9 +5,9 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 import io.nexus.api.admin.recovery.RebuildPlan.Verdict;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import io.nexus.statemachine.model.Reason;
-import io.nexus.statemachine.storage.StorageFailure;
+import io.nexus.statemachine.storage.StorageFailureException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -134,7 +134,7 @@ final class RecoverySequencer {
             return null;
         } catch (ProblemException e) {
             return e;
-        } catch (IOException | UncheckedIOException | StorageFailure | MalformedBytes e) {
+        } catch (IOException | UncheckedIOException | StorageFailureException | MalformedBytesException e) {
             return segmentFailure(segment, e);
         }
     }

@@ -20,7 +20,7 @@ public final class RecordChecksum {
     private long liveCount;
 
     /**
-     * Sums all revisions of a snapshot. Throws {@link io.nexus.crdt.CorruptBytes} if one cannot be decoded.
+     * Sums all revisions of a snapshot. Throws {@link io.nexus.crdt.CorruptBytesException} if one cannot be decoded.
      *
      * @param bytesRead receives the size in bytes of each revision
      */

@@ -5,7 +5,7 @@ import io.nexus.api.peer.InboundStream;
 import io.nexus.api.peer.v1.RecordFollow;
 import io.nexus.api.peer.v1.RecordFrame;
 import io.nexus.api.peer.v1.RecordSyncServiceGrpc;
-import io.nexus.crdt.CorruptBytes;
+import io.nexus.crdt.CorruptBytesException;
 import io.nexus.crdt.records.Origin;
 import io.nexus.crdt.records.RevisionCodec;
 import io.nexus.crdt.records.Statement;
@@ -34,7 +34,7 @@ final class RecordFollower {
     interface Events {
         void onFrame(RecordFollower from, RecordFrame frame);
 
-        void onCorruptFrame(RecordFollower from, CorruptBytes cause);
+        void onCorruptFrame(RecordFollower from, CorruptBytesException cause);
 
         /** The call has ended. {@code cause} is null if the peer completed it normally. */
         void onEnded(RecordFollower from, @Nullable Throwable cause);
@@ -104,7 +104,7 @@ final class RecordFollower {
     private void onFrame(RecordFrame frame) {
         try {
             origin = RevisionCodec.decodeOrigin(frame.getOrigin().toByteArray());
-        } catch (CorruptBytes e) {
+        } catch (CorruptBytesException e) {
             events.onCorruptFrame(this, e);
             return;
         }

@@ -5,7 +5,7 @@ import io.nexus.api.peer.InboundStream;
 import io.nexus.api.peer.v1.RecordCatchUp;
 import io.nexus.api.peer.v1.RecordChunk;
 import io.nexus.api.peer.v1.RecordSyncServiceGrpc;
-import io.nexus.crdt.CorruptBytes;
+import io.nexus.crdt.CorruptBytesException;
 import io.nexus.crdt.records.CatchUp;
 import io.nexus.crdt.records.RecordState;
 import io.nexus.crdt.records.Revision;
@@ -93,7 +93,7 @@ final class RecordPull {
                 abandon("a write has a timestamp too far in the future; compare the clocks of the nodes");
                 return;
             }
-        } catch (CorruptBytes e) {
+        } catch (CorruptBytesException e) {
             abandon(String.valueOf(e.getMessage()));
             return;
         }

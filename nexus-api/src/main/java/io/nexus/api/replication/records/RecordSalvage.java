@@ -4,12 +4,12 @@ import io.nexus.api.common.DurableFile;
 import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
-import io.nexus.crdt.CorruptBytes;
+import io.nexus.crdt.CorruptBytesException;
 import io.nexus.crdt.records.RecordSnapshot;
 import io.nexus.crdt.records.Revision;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.storage.RecordDisk;
-import io.nexus.statemachine.storage.StorageFailure;
+import io.nexus.statemachine.storage.StorageFailureException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,7 +83,7 @@ public final class RecordSalvage implements AutoCloseable {
                 page.forEach(this::writeUnlessSuperseded);
                 count += page.size();
             }
-        } catch (StorageFailure | CorruptBytes e) {
+        } catch (StorageFailureException | CorruptBytesException e) {
             LOG.atError()
                     .setCause(e)
                     .log("The salvage of {} ended after {} record writes; others may be lost", store, count);

@@ -2,7 +2,7 @@ package io.nexus.api.replication.records;
 
 import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.replication.ReadRateLimiter;
-import io.nexus.crdt.CorruptBytes;
+import io.nexus.crdt.CorruptBytesException;
 import io.nexus.crdt.records.RecordSnapshot;
 import io.nexus.crdt.records.RecordState;
 import java.time.Duration;
@@ -149,7 +149,7 @@ public final class RecordScrubber implements AutoCloseable {
                         sum.correctTotals(state, records.replica());
                         return true;
                     }));
-        } catch (CorruptBytes e) {
+        } catch (CorruptBytesException e) {
             return false;
         }
     }

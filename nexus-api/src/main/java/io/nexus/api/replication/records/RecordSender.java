@@ -4,7 +4,7 @@ import io.grpc.Status;
 import io.nexus.api.peer.FlowControlledStream;
 import io.nexus.api.peer.v1.RecordCatchUp;
 import io.nexus.api.peer.v1.RecordChunk;
-import io.nexus.crdt.CorruptBytes;
+import io.nexus.crdt.CorruptBytesException;
 import io.nexus.crdt.records.CatchUp;
 import io.nexus.crdt.records.RecordReplica;
 import io.nexus.crdt.records.RecordSnapshot;
@@ -58,7 +58,7 @@ final class RecordSender implements Runnable {
         boolean isIntact;
         try {
             isIntact = RecordChecksum.of(snapshot, bytes -> {}).matches(snapshot.state());
-        } catch (CorruptBytes e) {
+        } catch (CorruptBytesException e) {
             isIntact = false;
         }
         if (!isIntact) {

@@ -5,7 +5,7 @@ import io.nexus.api.peer.Peers;
 import io.nexus.api.peer.v1.RecordFollow;
 import io.nexus.api.peer.v1.RecordFrame;
 import io.nexus.api.replication.records.RecordFetches.Scope;
-import io.nexus.crdt.CorruptBytes;
+import io.nexus.crdt.CorruptBytesException;
 import io.nexus.crdt.records.Origin;
 import io.nexus.crdt.records.RecordReplica;
 import io.nexus.crdt.records.Revision;
@@ -245,13 +245,13 @@ public final class RecordSync implements AutoCloseable, RecordFollower.Events {
                                 from.peer(), reported.state().vector(), frame.getComplete(), from.probeSentNanos());
                 updateFreshness();
             }
-        } catch (CorruptBytes e) {
+        } catch (CorruptBytesException e) {
             onCorruptFrame(from, e);
         }
     }
 
     @Override
-    public void onCorruptFrame(RecordFollower from, CorruptBytes cause) {
+    public void onCorruptFrame(RecordFollower from, CorruptBytesException cause) {
         LOG.atWarn()
                 .addKeyValue("peer", from.peer())
                 .addKeyValue("cause", cause.getMessage())
@@ -264,7 +264,7 @@ public final class RecordSync implements AutoCloseable, RecordFollower.Events {
         List<Revision> writes = RecordSyncMapper.writes(frame);
         if (origin.equals(records.replica().self())
                 || !writes.stream().allMatch(write -> write.dot().origin().equals(origin))) {
-            throw new CorruptBytes("The peer sent writes that are not its own.");
+            throw new CorruptBytesException("The peer sent writes that are not its own.");
         }
         metrics.received(writes.size());
         switch (records.replica().tail(origin, frame.getPrev(), writes, records.now())) {

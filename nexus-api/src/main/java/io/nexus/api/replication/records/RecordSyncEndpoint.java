@@ -12,7 +12,7 @@ import io.nexus.api.peer.v1.RecordChunk;
 import io.nexus.api.peer.v1.RecordFollow;
 import io.nexus.api.peer.v1.RecordFrame;
 import io.nexus.api.peer.v1.RecordSyncServiceGrpc;
-import io.nexus.crdt.CorruptBytes;
+import io.nexus.crdt.CorruptBytesException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -104,7 +104,7 @@ public final class RecordSyncEndpoint extends RecordSyncServiceGrpc.RecordSyncSe
                 sender = opened;
                 senders.add(opened);
                 opened.open();
-            } catch (CorruptBytes e) {
+            } catch (CorruptBytesException e) {
                 out.onError(status(Status.INVALID_ARGUMENT, "The version vector is corrupt: " + e.getMessage()));
             }
         }

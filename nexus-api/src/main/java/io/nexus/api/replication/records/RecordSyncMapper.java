@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.nexus.api.peer.v1.RecordChunk;
 import io.nexus.api.peer.v1.RecordFrame;
-import io.nexus.crdt.CorruptBytes;
+import io.nexus.crdt.CorruptBytesException;
 import io.nexus.crdt.records.CatchUp;
 import io.nexus.crdt.records.RecordState;
 import io.nexus.crdt.records.Revision;
@@ -17,7 +17,7 @@ import java.util.zip.CRC32C;
 
 /**
  * Converts between the protobuf messages of record replication and domain values. Stateless. Decoding throws
- * {@link CorruptBytes} on invalid input.
+ * {@link CorruptBytesException} on invalid input.
  */
 final class RecordSyncMapper {
     /** Leaves room for later writes of the record, which count up from its causal length. */
@@ -88,14 +88,14 @@ final class RecordSyncMapper {
 
     private static Revision checked(Revision revision) {
         if (revision.length() > CAUSAL_LENGTH_MAX || revision.dot().seq() < 1) {
-            throw new CorruptBytes("A received revision has a causal length or sequence number out of range.");
+            throw new CorruptBytesException("A received revision has a causal length or sequence number out of range.");
         }
         return revision;
     }
 
     private static void requireChecksum(boolean intact) {
         if (!intact) {
-            throw new CorruptBytes("The received records do not match their checksum.");
+            throw new CorruptBytesException("The received records do not match their checksum.");
         }
     }
 
@@ -114,7 +114,7 @@ final class RecordSyncMapper {
             case ABSENCE -> CatchUp.Kind.ABSENCE;
             case UNION -> CatchUp.Kind.UNION;
             case CORRECTION -> CatchUp.Kind.CORRECTION;
-            case UNRECOGNIZED -> throw new CorruptBytes("The record transfer is of an unknown kind.");
+            case UNRECOGNIZED -> throw new CorruptBytesException("The record transfer is of an unknown kind.");
         };
     }
 }

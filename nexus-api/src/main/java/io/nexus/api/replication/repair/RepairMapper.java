@@ -68,7 +68,7 @@ public final class RepairMapper {
     /**
      * Decodes the position of the source's snapshot.
      *
-     * @throws io.nexus.crdt.CorruptBytes if the checksum does not match
+     * @throws io.nexus.crdt.CorruptBytesException if the checksum does not match
      */
     public static Position position(RepairReply offer) {
         return FeedValidator.checked(
@@ -82,7 +82,7 @@ public final class RepairMapper {
     /**
      * Decodes the subranges or row digests of each requested range.
      *
-     * @throws io.nexus.crdt.CorruptBytes if an expansion does not fit its range
+     * @throws io.nexus.crdt.CorruptBytesException if an expansion does not fit its range
      */
     public static List<Expansion> expansions(RepairReply reply) {
         return reply.getExpansionsList().stream().map(RepairMapper::expansion).toList();
@@ -91,7 +91,7 @@ public final class RepairMapper {
     /**
      * Decodes the fetched rows.
      *
-     * @throws io.nexus.crdt.CorruptBytes if the checksum does not match
+     * @throws io.nexus.crdt.CorruptBytesException if the checksum does not match
      */
     public static List<RowChange> rows(RepairReply reply) {
         return FeedValidator.checked(RowCodec.decode(FeedMapper.verifiedBytes(reply.getRows(), reply.getCrc32C())));

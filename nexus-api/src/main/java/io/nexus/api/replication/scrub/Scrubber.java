@@ -8,7 +8,7 @@ import io.nexus.api.replication.PeerProgress;
 import io.nexus.api.replication.ReadRateLimiter;
 import io.nexus.api.replication.source.FeedHub;
 import io.nexus.statemachine.storage.Recount;
-import io.nexus.statemachine.storage.StorageFailure;
+import io.nexus.statemachine.storage.StorageFailureException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -164,7 +164,7 @@ public final class Scrubber implements AutoCloseable {
                 deps.metrics.scrubbed(recount.bytes());
             }
             return recount == null || recount.intact();
-        } catch (StorageFailure e) {
+        } catch (StorageFailureException e) {
             LOG.atError().addKeyValue("stream", segment).setCause(e).log("Scrubber cannot read the segment's rows");
             throw e;
         }

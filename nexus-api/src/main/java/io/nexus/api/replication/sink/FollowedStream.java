@@ -4,7 +4,7 @@ import io.nexus.api.peer.v1.CatchUpChunk;
 import io.nexus.api.peer.v1.TailBatch;
 import io.nexus.api.replication.FeedMapper;
 import io.nexus.api.replication.FollowState;
-import io.nexus.crdt.CorruptBytes;
+import io.nexus.crdt.CorruptBytesException;
 import io.nexus.crdt.Cursor;
 import io.nexus.crdt.Effect;
 import io.nexus.crdt.Position;
@@ -13,10 +13,10 @@ import io.nexus.crdt.RowChange;
 import io.nexus.crdt.Step;
 import io.nexus.crdt.StreamReceiver;
 import io.nexus.crdt.Upstream;
-import io.nexus.statemachine.model.Invariant.InvariantBroken;
+import io.nexus.statemachine.model.Invariant.InvariantBrokenException;
 import io.nexus.statemachine.rows.BranchesRow;
 import io.nexus.statemachine.rows.CausalLengthCheck;
-import io.nexus.statemachine.storage.DigestMismatch;
+import io.nexus.statemachine.storage.DigestMismatchException;
 import io.nexus.statemachine.storage.RowUpdate;
 import io.nexus.statemachine.storage.SegmentStore;
 import java.util.EnumSet;
@@ -93,7 +93,7 @@ final class FollowedStream implements SnapshotTransferSlot.Events, SegmentRepair
             for (var bytes : batch.getStepsList()) {
                 handle(receiver.step(peer, FeedMapper.changeSet(stream, bytes)));
             }
-        } catch (CorruptBytes e) {
+        } catch (CorruptBytesException e) {
             reporter.corruptChangeSet(peer, e);
             handle(receiver.disconnected(peer));
         }
@@ -117,7 +117,7 @@ final class FollowedStream implements SnapshotTransferSlot.Events, SegmentRepair
                     chunk.getLast()
                             ? receiver.lastChunk(transferId, FeedMapper.position(chunk))
                             : receiver.chunk(transferId, FeedMapper.rows(chunk)));
-        } catch (CorruptBytes e) {
+        } catch (CorruptBytesException e) {
             onTransferEnded(transferId, e);
         }
         chooseUpstreamIfNone();
@@ -293,7 +293,7 @@ final class FollowedStream implements SnapshotTransferSlot.Events, SegmentRepair
     private boolean apply(Step step) {
         try {
             store.commitStep(step, this::checkCausalLengths);
-        } catch (DigestMismatch | InvariantBroken e) {
+        } catch (DigestMismatchException | InvariantBrokenException e) {
             LOG.atError().addKeyValue("stream", stream).setCause(e).log("The store rejected a change set");
             handle(receiver.digestMismatch(storedPosition()));
             return false;

@@ -3,7 +3,7 @@ package io.nexus.api.replication.sink;
 import io.grpc.Channel;
 import io.nexus.api.peer.v1.RepairRequest;
 import io.nexus.crdt.Effect;
-import io.nexus.statemachine.storage.DigestMismatch;
+import io.nexus.statemachine.storage.DigestMismatchException;
 import io.nexus.statemachine.storage.Recount;
 import io.nexus.statemachine.storage.SegmentStore;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +67,7 @@ final class RepairSlot {
         }
         try {
             store.correct(recount, correct.position(), correct.changes());
-        } catch (DigestMismatch | IllegalArgumentException e) {
+        } catch (DigestMismatchException | IllegalArgumentException e) {
             LOG.atWarn()
                     .addKeyValue("stream", stream)
                     .setCause(e)

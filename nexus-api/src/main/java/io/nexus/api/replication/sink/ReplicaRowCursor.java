@@ -4,7 +4,7 @@ import io.grpc.Channel;
 import io.nexus.api.peer.Peers;
 import io.nexus.api.peer.v1.CatchUpChunk;
 import io.nexus.api.replication.FeedMapper;
-import io.nexus.crdt.CorruptBytes;
+import io.nexus.crdt.CorruptBytesException;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.RowChange;
 import io.nexus.statemachine.storage.NodeStore;
@@ -74,7 +74,7 @@ public abstract class ReplicaRowCursor implements AutoCloseable {
                     } else {
                         rows.addAll(FeedMapper.rows(chunk));
                     }
-                } catch (CorruptBytes e) {
+                } catch (CorruptBytesException e) {
                     throw new IOException("The snapshot data from the peer is corrupt.", e);
                 }
             }

@@ -12,14 +12,14 @@ import io.nexus.api.replication.FeedMapper;
 import io.nexus.api.replication.FeedMetrics;
 import io.nexus.api.replication.PeerProgress;
 import io.nexus.crdt.Branches;
-import io.nexus.crdt.CorruptBytes;
+import io.nexus.crdt.CorruptBytesException;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.PositionCodec;
 import io.nexus.crdt.RowChange;
 import io.nexus.statemachine.ratis.SegmentSource;
 import io.nexus.statemachine.rows.BranchesRow;
 import io.nexus.statemachine.rows.RowKeys;
-import io.nexus.statemachine.storage.DigestMismatch;
+import io.nexus.statemachine.storage.DigestMismatchException;
 import io.nexus.statemachine.storage.SegmentStore;
 import java.io.IOException;
 import java.util.List;
@@ -120,7 +120,7 @@ public final class SegmentPuller implements SegmentSource {
                 }
                 listener.onInstalled(request.getStream());
             }
-        } catch (CorruptBytes | DigestMismatch | IllegalArgumentException e) {
+        } catch (CorruptBytesException | DigestMismatchException | IllegalArgumentException e) {
             throw new IOException("The snapshot from node " + peer + " is invalid.", e);
         }
     }
@@ -135,7 +135,8 @@ public final class SegmentPuller implements SegmentSource {
         if (rowsMatch && localPosition != null && localPosition.index() < peerPosition.index()) {
             if (peerPosition.term() < localPosition.term()
                     || peerPosition.clockMillis() < localPosition.clockMillis()) {
-                throw new CorruptBytes("The position " + peerPosition + " cannot follow " + localPosition + ".");
+                throw new CorruptBytesException(
+                        "The position " + peerPosition + " cannot follow " + localPosition + ".");
             }
             store.advance(peerPosition.term(), peerPosition.index(), peerPosition.clockMillis());
         }
@@ -174,7 +175,7 @@ public final class SegmentPuller implements SegmentSource {
     private static void requireNoChangeIsLost(@Nullable Position local, Position next, CatchUpRequest request) {
         boolean trustsLocalRows = !request.getKnown().isEmpty();
         if (trustsLocalRows && local != null && local.sameBranch(next) && next.seq() < local.seq()) {
-            throw new CorruptBytes("The position " + next + " lacks changes of " + local + ".");
+            throw new CorruptBytesException("The position " + next + " lacks changes of " + local + ".");
         }
     }
 

@@ -8,7 +8,7 @@ import io.nexus.api.replication.repair.RepairCall;
 import io.nexus.api.replication.repair.RepairMapper;
 import io.nexus.api.replication.repair.SnapshotRows;
 import io.nexus.crdt.Branches;
-import io.nexus.crdt.CorruptBytes;
+import io.nexus.crdt.CorruptBytesException;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.RepairFailure;
 import io.nexus.crdt.RowChange;
@@ -109,7 +109,7 @@ final class SegmentRepair implements Runnable {
             localRecount = local;
             call.start(channel);
             reconcile(snapshot, local);
-        } catch (IOException | CorruptBytes | ExecutionException | TimeoutException e) {
+        } catch (IOException | CorruptBytesException | ExecutionException | TimeoutException e) {
             boolean sourceCorrupt = e instanceof IOException io && RepairCall.isSourceCorrupt(io);
             LOG.atInfo()
                     .addKeyValue("stream", store.segment())
@@ -168,7 +168,7 @@ final class SegmentRepair implements Runnable {
         Next.Fetch row = new Next.Fetch(List.of(RowKeys.branches()));
         List<RowChange> rows = RepairMapper.rows(exchange(RepairMapper.request(row)));
         if (rows.size() != 1 || !RowKeys.isBranches(rows.get(0).key())) {
-            throw new CorruptBytes("The repair source did not send the requested fork table.");
+            throw new CorruptBytesException("The repair source did not send the requested fork table.");
         }
         byte[] value = rows.get(0).value();
         return value == null ? Branches.NONE : BranchesRow.decode(value);

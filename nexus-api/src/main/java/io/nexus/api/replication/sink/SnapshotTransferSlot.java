@@ -7,7 +7,7 @@ import io.nexus.api.peer.v1.CatchUpRequest;
 import io.nexus.crdt.Effect;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.RowChange;
-import io.nexus.statemachine.storage.DigestMismatch;
+import io.nexus.statemachine.storage.DigestMismatchException;
 import io.nexus.statemachine.storage.SegmentStore;
 import java.util.List;
 import java.util.OptionalLong;
@@ -117,7 +117,7 @@ final class SnapshotTransferSlot {
             finishing.install().finish(position);
             finishing.call().detach();
             finishing.install().close();
-        } catch (DigestMismatch | IllegalArgumentException e) {
+        } catch (DigestMismatchException | IllegalArgumentException e) {
             return e;
         }
         transfer = null;

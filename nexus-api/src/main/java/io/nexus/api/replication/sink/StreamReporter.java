@@ -1,6 +1,6 @@
 package io.nexus.api.replication.sink;
 
-import io.nexus.crdt.CorruptBytes;
+import io.nexus.crdt.CorruptBytesException;
 import io.nexus.crdt.Effect;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.rows.CausalLengthCheck;
@@ -82,7 +82,7 @@ final class StreamReporter {
                         + " unless a repair had begun");
     }
 
-    void corruptChangeSet(String peer, CorruptBytes cause) {
+    void corruptChangeSet(String peer, CorruptBytesException cause) {
         LOG.atWarn()
                 .addKeyValue("stream", stream)
                 .addKeyValue("peer", peer)

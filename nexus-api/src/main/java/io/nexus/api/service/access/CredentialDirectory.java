@@ -8,7 +8,7 @@ import io.nexus.crdt.RowChange;
 import io.nexus.crdt.Step;
 import io.nexus.statemachine.catalogue.CatalogueKeys;
 import io.nexus.statemachine.codec.CredentialCodec;
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.storage.NodeStore;
 import io.nexus.statemachine.storage.SegmentStore;
@@ -117,7 +117,7 @@ public final class CredentialDirectory implements CredentialSource, FeedListener
             if (value != null) {
                 byNumber.put(number, CredentialCodec.decode(ByteBuffer.wrap(value)));
             }
-        } catch (MalformedBytes e) {
+        } catch (MalformedBytesException e) {
             LOG.atError().setCause(e).log("Cannot decode a credential row");
         }
     }

@@ -20,7 +20,7 @@ import io.nexus.statemachine.rows.SubscriberHash;
 import io.nexus.statemachine.rows.UnitRow;
 import io.nexus.statemachine.storage.NodeRows;
 import io.nexus.statemachine.storage.NodeStore;
-import io.nexus.statemachine.storage.NotCached;
+import io.nexus.statemachine.storage.NotCachedException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -127,7 +127,7 @@ public final class PoolGroupReader {
     private <T> CompletableFuture<T> read(Function<NodeRows, T> reader) {
         try {
             return CompletableFuture.completedFuture(reader.apply(store.cached()));
-        } catch (NotCached e) {
+        } catch (NotCachedException e) {
             return CompletableFuture.supplyAsync(() -> reader.apply(store), executor);
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);

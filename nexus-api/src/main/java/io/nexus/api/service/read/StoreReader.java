@@ -21,7 +21,7 @@ import io.nexus.statemachine.rows.SubscriberHash;
 import io.nexus.statemachine.rows.UnitRow;
 import io.nexus.statemachine.storage.NodeRows;
 import io.nexus.statemachine.storage.NodeStore;
-import io.nexus.statemachine.storage.NotCached;
+import io.nexus.statemachine.storage.NotCachedException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -70,7 +70,7 @@ public final class StoreReader {
     /**
      * Like {@link #read(LookupQuery, Set)}, but uses only data that is in memory.
      *
-     * @throws NotCached if the read would need the disk
+     * @throws NotCachedException if the read would need the disk
      */
     public Map<Integer, List<Allocation>> readCached(LookupQuery query, Set<Integer> segments) {
         return read(store.cached(), query, segments);

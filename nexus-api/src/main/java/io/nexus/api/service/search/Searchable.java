@@ -5,7 +5,7 @@ import io.nexus.api.service.record.RecordKind;
 import io.nexus.api.service.record.RecordService;
 import io.nexus.api.service.record.ScopedRecords;
 import io.nexus.crdt.records.Revision;
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.rows.AllocationRow;
@@ -50,7 +50,7 @@ record Searchable(
             return RowKeys.isAllocation(key)
                     ? of(UnitRow.decode(value))
                     : of(ReservationRow.decode(value).claimant());
-        } catch (MalformedBytes | IllegalArgumentException e) {
+        } catch (MalformedBytesException | IllegalArgumentException e) {
             return NOTHING;
         }
     }

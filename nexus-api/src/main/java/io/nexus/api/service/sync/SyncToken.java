@@ -3,7 +3,7 @@ package io.nexus.api.service.sync;
 import io.nexus.api.error.Problem;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import io.nexus.statemachine.codec.SyncCodec;
 import io.nexus.statemachine.model.TableToken;
 import java.util.Base64;
@@ -35,7 +35,7 @@ record SyncToken(long table, Map<Integer, TableToken> segments) {
             }
             in.end();
             return token;
-        } catch (MalformedBytes | IllegalArgumentException e) {
+        } catch (MalformedBytesException | IllegalArgumentException e) {
             throw Problem.field(field, "The value is not the token of a response.")
                     .exception();
         }

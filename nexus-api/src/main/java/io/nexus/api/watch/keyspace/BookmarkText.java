@@ -7,7 +7,7 @@ import io.nexus.crdt.records.RevisionCodec;
 import io.nexus.crdt.records.VersionVector;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -52,7 +52,7 @@ final class BookmarkText {
      *
      * @param localVector the version vector of the replica that will resume from the bookmark
      * @return empty if that replica has different older writes or does not know one of the writers
-     * @throws MalformedBytes if the text is not a bookmark
+     * @throws MalformedBytesException if the text is not a bookmark
      */
     static Optional<Bookmark> decode(String text, VersionVector localVector) {
         ByteReader in = new ByteReader(bytes(text));
@@ -92,7 +92,7 @@ final class BookmarkText {
         try {
             return Base64.getUrlDecoder().decode(text);
         } catch (IllegalArgumentException e) {
-            throw new MalformedBytes("The bookmark is not valid Base64.");
+            throw new MalformedBytesException("The bookmark is not valid Base64.");
         }
     }
 

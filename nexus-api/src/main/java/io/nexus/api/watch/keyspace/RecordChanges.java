@@ -12,7 +12,7 @@ import io.nexus.crdt.records.RecentChanges;
 import io.nexus.crdt.records.RecentChanges.Reach;
 import io.nexus.crdt.records.RecordBatch;
 import io.nexus.crdt.records.Revision;
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -134,7 +134,7 @@ final class RecordChanges implements RecordListener {
             return reach == Reach.NOT_YET
                     ? new ChangeSource.Behind()
                     : new ChangeSource.Lost("The records have changed too much since the resume token was issued.");
-        } catch (MalformedBytes e) {
+        } catch (MalformedBytesException e) {
             return new ChangeSource.Lost(
                     "The record position in the resume token is valid only on the node that issued it.");
         }

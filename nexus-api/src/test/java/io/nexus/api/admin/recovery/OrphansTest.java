@@ -12,7 +12,7 @@ import io.nexus.api.replication.sink.ReplicaRowCursor;
 import io.nexus.crdt.Branches;
 import io.nexus.crdt.Digest;
 import io.nexus.crdt.Position;
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Incarnation;
@@ -171,6 +171,6 @@ class OrphansTest implements OrphanCollector.Nodes {
                         .checkEarlierRecoveries(plan(true))
                         .losses())
                 .isEmpty();
-        assertThatThrownBy(() -> owners(true, true)).isInstanceOf(MalformedBytes.class);
+        assertThatThrownBy(() -> owners(true, true)).isInstanceOf(MalformedBytesException.class);
     }
 }

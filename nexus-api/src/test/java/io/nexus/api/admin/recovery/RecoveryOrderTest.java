@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.nexus.api.admin.recovery.RebuildPlan.Verdict;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import io.nexus.statemachine.model.Reason;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ final class RecoveryOrderTest implements RecoverySequencer.Steps {
             throw new IOException("ended before the last chunk");
         }
         if (failures.remove("decode " + plan.segment())) {
-            throw new MalformedBytes("row of version 99");
+            throw new MalformedBytesException("row of version 99");
         }
         if (failures.remove("rebuild " + plan.segment())) {
             throw Problem.of(Reason.NO_LEADER, "it did not begin").exception();

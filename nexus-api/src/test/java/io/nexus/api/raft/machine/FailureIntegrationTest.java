@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.statemachine.storage.InMemoryNodeStore;
-import io.nexus.statemachine.storage.StorageFailure;
+import io.nexus.statemachine.storage.StorageFailureException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -63,7 +63,7 @@ class FailureIntegrationTest {
             cluster.write(1, 1);
             MachineCluster.until(
                     "it is said to be fatal", () -> !node.hooks().fatal.isEmpty());
-            assertThat(node.hooks().fatal.get(0)).isInstanceOf(StorageFailure.class);
+            assertThat(node.hooks().fatal.get(0)).isInstanceOf(StorageFailureException.class);
             MachineCluster.until("the group stopped", () -> isClosed(node, 1));
             cluster.write(1, 5);
             node.crash();

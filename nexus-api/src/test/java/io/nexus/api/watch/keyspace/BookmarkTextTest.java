@@ -7,7 +7,7 @@ import io.nexus.crdt.records.Bookmark;
 import io.nexus.crdt.records.Dot;
 import io.nexus.crdt.records.Origin;
 import io.nexus.crdt.records.VersionVector;
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -59,7 +59,8 @@ class BookmarkTextTest {
     @Test
     void otherText_isNone() {
         for (String text : new String[] {"", "AA", "x", "________"}) {
-            assertThatThrownBy(() -> BookmarkText.decode(text, longLived())).isInstanceOf(MalformedBytes.class);
+            assertThatThrownBy(() -> BookmarkText.decode(text, longLived()))
+                    .isInstanceOf(MalformedBytesException.class);
         }
     }
 }

@@ -8,7 +8,7 @@ import io.nexus.crdt.records.Dot;
 import io.nexus.crdt.records.Origin;
 import io.nexus.crdt.records.VersionVector;
 import io.nexus.fuzz.Inputs;
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.UUID;
@@ -33,7 +33,7 @@ final class BookmarkFuzzer {
         Optional<Bookmark> decoded;
         try {
             decoded = BookmarkText.decode(Inputs.base64(input), LOCAL);
-        } catch (MalformedBytes refused) {
+        } catch (MalformedBytesException refused) {
             return;
         }
         decoded.ifPresent(bookmark -> assertThat(BookmarkText.decode(BookmarkText.encode(bookmark), LOCAL))

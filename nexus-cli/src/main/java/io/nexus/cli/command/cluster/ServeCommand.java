@@ -21,7 +21,7 @@ import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.common.Version;
 import io.nexus.cli.systemd.ServiceNotifier;
-import io.nexus.statemachine.storage.StorageFailure;
+import io.nexus.statemachine.storage.StorageFailureException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -156,7 +156,7 @@ public final class ServeCommand implements Callable<Integer> {
             return new CommandException(
                     ExitCode.STORAGE, "The node cannot start: " + message + ": " + unchecked.getCause());
         }
-        if (failure instanceof StorageFailure) {
+        if (failure instanceof StorageFailureException) {
             Throwable cause = failure.getCause();
             return new CommandException(
                     ExitCode.STORAGE, "The node cannot start: " + message + (cause == null ? "" : ": " + cause));

@@ -9,7 +9,7 @@ import io.nexus.statemachine.allocator.state.HistoryUpdates.Entry;
 import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.allocator.state.RestoreProgress;
 import io.nexus.statemachine.allocator.state.UnitState;
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.command.Outcome.Restored;
@@ -186,7 +186,7 @@ public final class RestoreHandler {
                 case RowKeys.BLOCK -> restoreBlock(pool, unit, BlockRow.decode(value), write);
                 default -> restoreUnit(pool, unit, UnitRow.decode(value), exact, write);
             };
-        } catch (MalformedBytes | IllegalArgumentException e) {
+        } catch (MalformedBytesException | IllegalArgumentException e) {
             return new Conflict(Why.UNUSABLE, "");
         }
     }

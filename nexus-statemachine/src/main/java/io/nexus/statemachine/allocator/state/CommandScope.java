@@ -1,6 +1,6 @@
 package io.nexus.statemachine.allocator.state;
 
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import io.nexus.statemachine.command.BindingCommand.ClaimBinding;
 import io.nexus.statemachine.command.BindingCommand.GroupView;
 import io.nexus.statemachine.command.BindingCommand.KeepBinding;
@@ -118,7 +118,7 @@ public record CommandScope(
     public static @Nullable AllocationRow rowOf(Orphan orphan) {
         try {
             return UnitRow.decode(orphan.row()) instanceof AllocationRow allocation ? allocation : null;
-        } catch (MalformedBytes | IllegalArgumentException e) {
+        } catch (MalformedBytesException | IllegalArgumentException e) {
             return null;
         }
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.statemachine.command.Command;
-import io.nexus.statemachine.model.Invariant.InvariantBroken;
+import io.nexus.statemachine.model.Invariant.InvariantBrokenException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -141,10 +141,10 @@ class ExpiryIndexTest {
     @Test
     void wrongPutAndRemove_break() {
         index.put(1, 7, NOW);
-        assertThatThrownBy(() -> index.put(1, 7, NOW + 1)).isInstanceOf(InvariantBroken.class);
-        assertThatThrownBy(() -> index.remove(1, 8, NOW)).isInstanceOf(InvariantBroken.class);
-        assertThatThrownBy(() -> index.remove(2, 7, NOW)).isInstanceOf(InvariantBroken.class);
-        assertThatThrownBy(() -> index.remove(1, 7, NOW + BUCKET)).isInstanceOf(InvariantBroken.class);
+        assertThatThrownBy(() -> index.put(1, 7, NOW + 1)).isInstanceOf(InvariantBrokenException.class);
+        assertThatThrownBy(() -> index.remove(1, 8, NOW)).isInstanceOf(InvariantBrokenException.class);
+        assertThatThrownBy(() -> index.remove(2, 7, NOW)).isInstanceOf(InvariantBrokenException.class);
+        assertThatThrownBy(() -> index.remove(1, 7, NOW + BUCKET)).isInstanceOf(InvariantBrokenException.class);
     }
 
     @Test

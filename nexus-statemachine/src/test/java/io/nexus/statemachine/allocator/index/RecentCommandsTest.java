@@ -3,7 +3,7 @@ package io.nexus.statemachine.allocator.index;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.nexus.statemachine.model.Invariant.InvariantBroken;
+import io.nexus.statemachine.model.Invariant.InvariantBrokenException;
 import io.nexus.statemachine.rows.RecentRow;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -68,7 +68,7 @@ class RecentCommandsTest {
     @Test
     void steps_outOfOrder_break() {
         recent.add(5, row(NOW, 1, 1));
-        assertThatThrownBy(() -> recent.add(5, row(NOW, 2, 1))).isInstanceOf(InvariantBroken.class);
-        assertThatThrownBy(() -> recent.evict(6, row(NOW, 1, 1))).isInstanceOf(InvariantBroken.class);
+        assertThatThrownBy(() -> recent.add(5, row(NOW, 2, 1))).isInstanceOf(InvariantBrokenException.class);
+        assertThatThrownBy(() -> recent.evict(6, row(NOW, 1, 1))).isInstanceOf(InvariantBrokenException.class);
     }
 }

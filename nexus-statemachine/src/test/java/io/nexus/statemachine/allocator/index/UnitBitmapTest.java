@@ -3,7 +3,7 @@ package io.nexus.statemachine.allocator.index;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.nexus.statemachine.model.Invariant.InvariantBroken;
+import io.nexus.statemachine.model.Invariant.InvariantBrokenException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -66,12 +66,12 @@ class UnitBitmapTest {
     void setAndClear_assertWhatWasThere() {
         UnitBitmap bitmap = new UnitBitmap(8);
         bitmap.set(3);
-        assertThatThrownBy(() -> bitmap.set(3)).isInstanceOf(InvariantBroken.class);
-        assertThatThrownBy(() -> bitmap.clear(4)).isInstanceOf(InvariantBroken.class);
-        assertThatThrownBy(() -> bitmap.set(8)).isInstanceOf(InvariantBroken.class);
-        assertThatThrownBy(() -> bitmap.isTaken(-1)).isInstanceOf(InvariantBroken.class);
-        assertThatThrownBy(() -> bitmap.reserve(2, 4)).isInstanceOf(InvariantBroken.class);
-        assertThatThrownBy(() -> new UnitBitmap(ALL + 1)).isInstanceOf(InvariantBroken.class);
-        assertThatThrownBy(() -> new UnitBitmap(0)).isInstanceOf(InvariantBroken.class);
+        assertThatThrownBy(() -> bitmap.set(3)).isInstanceOf(InvariantBrokenException.class);
+        assertThatThrownBy(() -> bitmap.clear(4)).isInstanceOf(InvariantBrokenException.class);
+        assertThatThrownBy(() -> bitmap.set(8)).isInstanceOf(InvariantBrokenException.class);
+        assertThatThrownBy(() -> bitmap.isTaken(-1)).isInstanceOf(InvariantBrokenException.class);
+        assertThatThrownBy(() -> bitmap.reserve(2, 4)).isInstanceOf(InvariantBrokenException.class);
+        assertThatThrownBy(() -> new UnitBitmap(ALL + 1)).isInstanceOf(InvariantBrokenException.class);
+        assertThatThrownBy(() -> new UnitBitmap(0)).isInstanceOf(InvariantBrokenException.class);
     }
 }

@@ -14,7 +14,7 @@ import io.nexus.statemachine.allocator.TestSegment;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome.Accepted;
 import io.nexus.statemachine.engine.MapRows;
-import io.nexus.statemachine.model.Invariant.InvariantBroken;
+import io.nexus.statemachine.model.Invariant.InvariantBrokenException;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.CountersRow;
@@ -127,7 +127,7 @@ class PoolLifeTest {
         damaged.commit(List.of(damage));
         assertThatThrownBy(() ->
                         new SegmentEngine(TestSegment.SEGMENT).load(damaged, Position.start(TestSegment.SEGMENT, 1, 1)))
-                .isInstanceOf(InvariantBroken.class);
+                .isInstanceOf(InvariantBrokenException.class);
     }
 
     @Test
@@ -137,10 +137,10 @@ class PoolLifeTest {
         byte[] allocation = RowKeys.allocation(7, 2);
         segment.rows.commit(List.of(new RowUpdate(allocation, segment.rows.get(allocation), null)));
         assertThatThrownBy(() -> segment.apply(new Command.Expire(7, new long[] {2})))
-                .isInstanceOf(InvariantBroken.class);
+                .isInstanceOf(InvariantBrokenException.class);
 
         MapRows empty = new MapRows(new NexusIndexRule());
         assertThatThrownBy(() -> new SegmentEngine(4).load(empty, Position.start(5, 1, 1)))
-                .isInstanceOf(InvariantBroken.class);
+                .isInstanceOf(InvariantBrokenException.class);
     }
 }

@@ -6,7 +6,7 @@ import io.nexus.api.v1.LogDescription;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.PositionCodec;
 import io.nexus.statemachine.codec.BatchCodec;
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Envelope;
 import io.nexus.statemachine.command.RestoreCommand;
@@ -71,7 +71,7 @@ public record LogSummary(
             return entry.batch().isEmpty()
                     ? List.of()
                     : BatchCodec.decode(entry.batch().asReadOnlyByteBuffer()).commands();
-        } catch (MalformedBytes e) {
+        } catch (MalformedBytesException e) {
             return null;
         }
     }

@@ -14,7 +14,7 @@ import io.nexus.statemachine.command.Batch;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Envelope;
 import io.nexus.statemachine.engine.Engine;
-import io.nexus.statemachine.model.Invariant.InvariantBroken;
+import io.nexus.statemachine.model.Invariant.InvariantBrokenException;
 import io.nexus.statemachine.model.Orphan;
 import io.nexus.statemachine.ratis.LogApplier;
 import io.nexus.statemachine.rows.AllocationRow;
@@ -22,7 +22,7 @@ import io.nexus.statemachine.rows.BranchesRow;
 import io.nexus.statemachine.rows.NexusIndexRule;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.UnitRow;
-import io.nexus.statemachine.storage.DigestMismatch;
+import io.nexus.statemachine.storage.DigestMismatchException;
 import io.nexus.statemachine.storage.NodeStore;
 import io.nexus.statemachine.storage.RocksNodeStore;
 import io.nexus.statemachine.storage.RowUpdate;
@@ -100,7 +100,7 @@ public final class ScratchCopy implements AutoCloseable {
             }
             install.finish(base);
             copied = true;
-        } catch (DigestMismatch e) {
+        } catch (DigestMismatchException e) {
             throw new IOException("the rows of segment " + base.stream() + " changed while they were copied", e);
         } finally {
             if (!copied) {
@@ -163,7 +163,7 @@ public final class ScratchCopy implements AutoCloseable {
                     == null) {
                 throw new IOException("the log of segment " + base.stream() + " does not start from " + base);
             }
-        } catch (InvariantBroken e) {
+        } catch (InvariantBrokenException e) {
             LOG.atError()
                     .addKeyValue("segment", base.stream())
                     .addKeyValue("index", entry.index())

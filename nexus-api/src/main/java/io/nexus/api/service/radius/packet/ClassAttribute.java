@@ -2,7 +2,7 @@ package io.nexus.api.service.radius.packet;
 
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
-import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.MalformedBytesException;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.rows.RowKeys;
 import java.nio.charset.StandardCharsets;
@@ -70,7 +70,7 @@ public record ClassAttribute(long login, List<Lease> leases) {
             }
             bytes.end();
             return new ClassAttribute(login, leases);
-        } catch (MalformedBytes | IllegalArgumentException e) {
+        } catch (MalformedBytesException | IllegalArgumentException e) {
             return NONE; // the report is matched by its other attributes
         }
     }
