@@ -53,7 +53,6 @@ class AllocatorLayersTest {
                         "SegmentEngine",
                         "BatchDispatcher",
                         "SegmentDeduplicator",
-                        "Belief",
                         "ImportedLeases",
                         "LeaseHold",
                         "Remains",

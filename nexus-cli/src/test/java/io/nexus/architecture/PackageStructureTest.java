@@ -15,8 +15,6 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.nexus.api.common.concurrent.Threads;
-import io.nexus.statemachine.allocator.Belief;
-import io.nexus.statemachine.engine.Engine;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
@@ -47,10 +45,9 @@ class PackageStructureTest {
             "transport",
             "node");
 
-    /** Engine.belief returns a type of the allocator, and both are stable API. */
     @ArchTest
     static final ArchRule packagesHaveNoCycles =
-            slices().matching("io.nexus.(**)").should().beFreeOfCycles().ignoreDependency(Engine.class, Belief.class);
+            slices().matching("io.nexus.(**)").should().beFreeOfCycles();
 
     @ArchTest
     static final ArchRule onlyThreadsCreatesServerThreads = noClasses()

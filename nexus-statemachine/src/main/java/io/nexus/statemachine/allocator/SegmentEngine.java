@@ -3,6 +3,7 @@ package io.nexus.statemachine.allocator;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.allocator.index.ExpiryIndex;
 import io.nexus.statemachine.allocator.index.RecentCommands;
+import io.nexus.statemachine.allocator.index.UnitBitmap;
 import io.nexus.statemachine.allocator.lease.BngReleaseHandler;
 import io.nexus.statemachine.allocator.radius.StaticSweeper;
 import io.nexus.statemachine.allocator.session.RuleListener;
@@ -17,6 +18,7 @@ import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.engine.Applied;
 import io.nexus.statemachine.engine.Engine;
+import io.nexus.statemachine.engine.MemorySnapshot;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Invariant;
@@ -43,6 +45,9 @@ import org.jspecify.annotations.Nullable;
  * any thread may call {@link #due} and {@link #dedupWindowMillis}.
  */
 public final class SegmentEngine implements Engine {
+    /** The largest range of one snapshot. It takes at most half a megabyte and less than a millisecond to copy. */
+    private static final long SNAPSHOT_UNITS_MAX = 1L << 20;
+
     private final int segment;
     private final SegmentState state;
     private final int releasedPerBatch;
@@ -91,13 +96,31 @@ public final class SegmentEngine implements Engine {
     }
 
     @Override
-    public @Nullable Belief belief(int instance, long unit) {
+    public @Nullable MemorySnapshot memorySnapshot(int instance, long unit) {
         PoolState pool = state.pools.get(instance);
         if (pool != null && pool.isInside(unit)) {
-            return Belief.of(pool, unit);
+            return snapshotOf(pool, unit);
         }
         var next = pool == null ? state.pools.ceilingEntry(instance) : state.pools.higherEntry(instance);
-        return next == null ? null : Belief.of(next.getValue(), 0);
+        return next == null ? null : snapshotOf(next.getValue(), 0);
+    }
+
+    /** Returns a snapshot of the range of units that starts at {@code first}. */
+    private static MemorySnapshot snapshotOf(PoolState pool, long first) {
+        UnitBitmap units = pool.bitmap();
+        long end = Math.min(units.units(), first + SNAPSHOT_UNITS_MAX);
+        return new MemorySnapshot(
+                pool.instance(),
+                pool.entry().revision(),
+                pool.isSealed(),
+                first,
+                end,
+                units.copyRange(first, end),
+                UnitBitmap.copyRange(pool.allocatedUnits(), first, end),
+                UnitBitmap.copyRange(pool.holds().units(), first, end),
+                UnitBitmap.copyRange(pool.reservedUnits(), first, end),
+                units.isSearchable(first, end),
+                pool.counters());
     }
 
     /* --------------- accessors for tests --------------- */

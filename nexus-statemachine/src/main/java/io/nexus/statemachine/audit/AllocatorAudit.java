@@ -1,8 +1,8 @@
 package io.nexus.statemachine.audit;
 
-import io.nexus.statemachine.allocator.Belief;
 import io.nexus.statemachine.audit.Violation.Kind;
 import io.nexus.statemachine.codec.MalformedBytesException;
+import io.nexus.statemachine.engine.MemorySnapshot;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.UnitRange;
 import io.nexus.statemachine.rows.CountersRow;
@@ -41,7 +41,7 @@ public final class AllocatorAudit {
      *
      * @param rows a snapshot at the position at which the in-memory state was copied
      */
-    public void compare(Belief memory, Rows rows, IntConsumer throttle) {
+    public void compare(MemorySnapshot memory, Rows rows, IntConsumer throttle) {
         units += memory.end() - memory.first();
         byte[] poolRow = rows.get(RowKeys.pool(memory.instance()));
         byte[] countersRow = rows.get(RowKeys.counters(memory.instance()));
@@ -57,7 +57,7 @@ public final class AllocatorAudit {
         }
     }
 
-    private void compare(Belief memory, PoolRow pool, CountersRow counters, Rows rows, IntConsumer throttle) {
+    private void compare(MemorySnapshot memory, PoolRow pool, CountersRow counters, Rows rows, IntConsumer throttle) {
         String id = pool.entry().spec().id();
         AddressPlan plan = AddressPlan.of(pool.entry().spec());
         RoaringBitmap allocated = new RoaringBitmap();
@@ -129,7 +129,8 @@ public final class AllocatorAudit {
     }
 
     /** Visits the rows of the units that the in-memory state covers. */
-    private static void scan(Rows rows, IntConsumer throttle, byte[] poolPrefix, Belief memory, UnitVisitor visitor) {
+    private static void scan(
+            Rows rows, IntConsumer throttle, byte[] poolPrefix, MemorySnapshot memory, UnitVisitor visitor) {
         byte[] from = RowKeys.allocation(memory.instance(), memory.first());
         from[0] = poolPrefix[0];
         rows.scan(poolPrefix, from, (key, value) -> {

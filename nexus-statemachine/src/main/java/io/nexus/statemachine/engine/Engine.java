@@ -1,7 +1,6 @@
 package io.nexus.statemachine.engine;
 
 import io.nexus.crdt.Position;
-import io.nexus.statemachine.allocator.Belief;
 import io.nexus.statemachine.command.Batch;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.ExpiryLimits;
@@ -68,7 +67,7 @@ public interface Engine {
      * else the first range of the next pool. Returns null after the last pool. Any thread may call this between two
      * batches; it takes less than a millisecond.
      */
-    default @Nullable Belief belief(int instance, long unit) {
+    default @Nullable MemorySnapshot memorySnapshot(int instance, long unit) {
         return null;
     }
 }

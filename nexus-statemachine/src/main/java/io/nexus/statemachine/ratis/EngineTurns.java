@@ -1,7 +1,7 @@
 package io.nexus.statemachine.ratis;
 
-import io.nexus.statemachine.allocator.Belief;
 import io.nexus.statemachine.engine.Engine;
+import io.nexus.statemachine.engine.MemorySnapshot;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.storage.SegmentStore;
 import java.util.function.BooleanSupplier;
@@ -67,14 +67,14 @@ public final class EngineTurns {
     }
 
     /**
-     * Returns the engine's in-memory state for the next units (see {@link Engine#belief}) with a snapshot at the same
+     * Returns the engine's in-memory state for the next units (see {@link Engine#memorySnapshot}) with a snapshot at the same
      * position. Returns null if no units remain or the engine is not loaded.
      */
     public synchronized @Nullable Inspection inspect(int instance, long unit) {
         if (replaced || !applier.isLoaded() || unavailable.getAsBoolean()) {
             return null;
         }
-        Belief memoryState = engine.belief(instance, unit);
+        MemorySnapshot memoryState = engine.memorySnapshot(instance, unit);
         SegmentStore.StoreSnapshot snapshot = memoryState == null ? null : rows.snapshot();
         return memoryState == null || snapshot == null ? null : new Inspection(memoryState, snapshot);
     }

@@ -17,6 +17,7 @@ import io.nexus.statemachine.command.Outcome.Accepted;
 import io.nexus.statemachine.command.ShrinkPool;
 import io.nexus.statemachine.engine.Applied;
 import io.nexus.statemachine.engine.MapRows;
+import io.nexus.statemachine.engine.MemorySnapshot;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AllocPolicy;
 import io.nexus.statemachine.model.Attachment;
@@ -354,10 +355,10 @@ final class CommandSequence {
         AuditResult result = SegmentAudit.run(snapshot, RULE, bytes -> {});
         require(result.isClean(), "an audit finds " + result.violations());
         AllocatorAudit allocator = new AllocatorAudit();
-        Belief next = engine.belief(0, 0);
+        MemorySnapshot next = engine.memorySnapshot(0, 0);
         while (next != null) {
             allocator.compare(next, rows, bytes -> {});
-            next = engine.belief(next.instance(), next.end());
+            next = engine.memorySnapshot(next.instance(), next.end());
         }
         require(allocator.counts().isEmpty(), "the allocator has something else: " + allocator.violations());
     }

@@ -12,6 +12,7 @@ import io.nexus.statemachine.command.Batch;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Envelope;
 import io.nexus.statemachine.engine.Applied;
+import io.nexus.statemachine.engine.MemorySnapshot;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.NexusIndexRule;
 import io.nexus.statemachine.rows.RowKeys;
@@ -183,10 +184,10 @@ final class RebuiltSegment {
     /** What it holds in memory is what the lost one's rows say. */
     private void audit() {
         AllocatorAudit audit = new AllocatorAudit();
-        Belief next = rebuilt.belief(0, 0);
+        MemorySnapshot next = rebuilt.memorySnapshot(0, 0);
         while (next != null) {
             audit.compare(next, member, bytes -> {});
-            next = rebuilt.belief(next.instance(), next.end());
+            next = rebuilt.memorySnapshot(next.instance(), next.end());
         }
         assertThat(audit.violations()).isEmpty();
     }

@@ -1,12 +1,12 @@
 package io.nexus.statemachine.audit;
 
 import io.nexus.crdt.Position;
-import io.nexus.statemachine.allocator.Belief;
 import io.nexus.statemachine.allocator.SegmentEngine;
 import io.nexus.statemachine.command.Batch;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Envelope;
 import io.nexus.statemachine.engine.Applied;
+import io.nexus.statemachine.engine.MemorySnapshot;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
@@ -81,10 +81,10 @@ final class AuditedStore implements AutoCloseable {
     AllocatorAudit allocator() {
         AllocatorAudit audit = new AllocatorAudit();
         try (SegmentStore.StoreSnapshot snapshot = segment.snapshot()) {
-            Belief next = engine.belief(0, 0);
+            MemorySnapshot next = engine.memorySnapshot(0, 0);
             while (next != null) {
                 audit.compare(next, snapshot, bytes -> {});
-                next = engine.belief(next.instance(), next.end());
+                next = engine.memorySnapshot(next.instance(), next.end());
             }
         }
         return audit;

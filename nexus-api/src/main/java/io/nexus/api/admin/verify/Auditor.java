@@ -122,9 +122,9 @@ public final class Auditor implements Scrubber.SegmentVerifier {
             try (Inspection next = dependencies.allocators.inspect(segment, instance, unit)) {
                 more = next != null;
                 if (next != null) {
-                    audit.compare(next.belief(), next.rows(), throttle);
-                    instance = next.belief().instance();
-                    unit = next.belief().end();
+                    audit.compare(next.memory(), next.rows(), throttle);
+                    instance = next.memory().instance();
+                    unit = next.memory().end();
                 }
             }
         }
