@@ -45,18 +45,12 @@ class AllocatorLayersTest {
     }
 
     @Test
-    void rootPackage_hasOnlyTheEntryPointAndTheReleasedTypes() throws IOException {
+    void rootPackage_hasOnlyTheEntryPointAndItsCollaborators() throws IOException {
         assertThat(sources(ALLOCATOR))
                 .filteredOn(file -> file.getParent().equals(ALLOCATOR))
                 .extracting(AllocatorLayersTest::name)
                 .containsExactlyInAnyOrder(
-                        "SegmentEngine",
-                        "BatchDispatcher",
-                        "SegmentDeduplicator",
-                        "ImportedLeases",
-                        "LeaseHold",
-                        "Remains",
-                        "package-info");
+                        "SegmentEngine", "BatchDispatcher", "SegmentDeduplicator", "LeaseHold", "package-info");
     }
 
     /** ExpiryGuard stores the segment's level. */

@@ -1,7 +1,7 @@
 package io.nexus.cli.backup;
 
 import io.nexus.crdt.RowChange;
-import io.nexus.statemachine.allocator.Remains;
+import io.nexus.statemachine.allocator.state.ReleasePolicy;
 import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.AllocationRow;
@@ -167,7 +167,7 @@ final class BackupSegment {
                 Cutoff release = pendingRelease(summary, value);
                 FormerRow holdRow = release == null
                         ? null
-                        : Remains.released(
+                        : ReleasePolicy.released(
                                 summary.entry.spec().terms(),
                                 AllocationRow.decode(value),
                                 summary.reserved.contains(RowKeys.unit(key)),

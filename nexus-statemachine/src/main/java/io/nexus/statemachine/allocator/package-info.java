@@ -3,7 +3,7 @@
  * which subscriber holds which address, and returns the changed rows. It uses no clock, no randomness and no I/O other
  * than the rows that it is given. Only the Raft group's apply thread calls it, except where a method says otherwise.
  *
- * <p>This package has only the entry point and the released types. It may use all its subpackages, and each of those uses only
+ * <p>This package has only the entry point and the classes that it calls directly. It may use all its subpackages, and each of those uses only
  * the ones before it: {@code session}, {@code replay}, {@code index}, {@code state}, {@code select}, {@code lease},
  * {@code recovery}, {@code sync}, {@code radius}. A value that follows from one row alone, such as the end of a hold, is a method of that
  * row in {@code io.nexus.statemachine.rows}.

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.allocator.index.RecentCommands;
 import io.nexus.statemachine.allocator.state.PoolState;
+import io.nexus.statemachine.allocator.state.ReleasePolicy;
 import io.nexus.statemachine.codec.BatchCodec;
 import io.nexus.statemachine.codec.OutcomeCodec;
 import io.nexus.statemachine.command.Batch;
@@ -201,7 +202,7 @@ final class CollidingBatches {
         }
         PoolState pool = leader.pool(instance);
         boolean isReserved = pool.reservations().claimantOf(RowKeys.unit(key)) != null;
-        return Remains.released(pool.terms(), (AllocationRow) row, isReserved, cutoff);
+        return ReleasePolicy.released(pool.terms(), (AllocationRow) row, isReserved, cutoff);
     }
 
     private void assertReservationsAsInModel() {

@@ -7,7 +7,7 @@ import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.history.UnitView.State;
 import io.nexus.api.v1.TableWait;
 import io.nexus.crdt.Position;
-import io.nexus.statemachine.allocator.Remains;
+import io.nexus.statemachine.allocator.state.ReleasePolicy;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Claimant;
@@ -266,7 +266,7 @@ public final class UnitReader {
         }
         CutoffsRow.Cutoff end =
                 CutoffsRow.in(store.segment(pool.segment()), pool.instance()).of(allocation);
-        return end == null ? row : Remains.released(pool.spec().terms(), allocation, isReserved, end);
+        return end == null ? row : ReleasePolicy.released(pool.spec().terms(), allocation, isReserved, end);
     }
 
     private long clockMillis(PoolEntry pool) {

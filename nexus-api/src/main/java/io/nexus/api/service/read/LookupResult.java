@@ -1,6 +1,6 @@
 package io.nexus.api.service.read;
 
-import io.nexus.statemachine.allocator.ImportedLeases;
+import io.nexus.statemachine.allocator.session.UnboundLeases;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Identity;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ public record LookupResult(List<Allocation> allocations, List<ReadPosition> asOf
         for (int i = 0; i < ordered.size(); i++) {
             Allocation lease = ordered.get(i);
             Identity holder = lease.holder();
-            if (ImportedLeases.isNumberedLine(holder) || ImportedLeases.isNumberedSession(holder)) {
+            if (UnboundLeases.isNumberedLine(holder) || UnboundLeases.isNumberedSession(holder)) {
                 firstNumbered.putIfAbsent(lease.poolId(), i);
             } else if (holder.iaid() == 0 && holder.duid().length == 0) {
                 Collections.swap(ordered, i, firstNumbered.getOrDefault(lease.poolId(), i));

@@ -1,6 +1,6 @@
 package io.nexus.api.service.read;
 
-import io.nexus.statemachine.allocator.ImportedLeases;
+import io.nexus.statemachine.allocator.session.UnboundLeases;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
@@ -17,7 +17,7 @@ public record StoredUnit(PoolEntry pool, long unit, UnitRow row) {
 
     /** The allocation, unless the row is only a right to return or only a DHCPv6 client may use it. */
     public @Nullable AllocationRow lineLease() {
-        return row instanceof AllocationRow lease && ImportedLeases.isOpenToRadius(lease) ? lease : null;
+        return row instanceof AllocationRow lease && UnboundLeases.isOpenToRadius(lease) ? lease : null;
     }
 
     /** Like {@link #lineLease}, but for a suspect address it returns the lease that has ended. */

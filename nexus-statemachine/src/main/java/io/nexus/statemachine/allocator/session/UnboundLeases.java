@@ -5,6 +5,7 @@ import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Ids;
+import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.Macs;
 import io.nexus.statemachine.model.SessionReport;
@@ -45,6 +46,28 @@ public final class UnboundLeases {
     /** True if the identity has no DUID, and an IAID with which an import numbers a subscriber's further leases. */
     public static boolean isNumberedLine(Identity holder) {
         return holder.duid().length == 0 && holder.iaid() > 0 && holder.iaid() <= LoginRules.LINES_MAX;
+    }
+
+    /** True if the identity has an IAID with which an import numbers further running sessions. A Stop releases such a lease. */
+    public static boolean isNumberedSession(Identity holder) {
+        return holder.duid().length == 0
+                && holder.iaid() > LoginRules.LINES_MAX
+                && holder.iaid() <= 2 * LoginRules.LINES_MAX;
+    }
+
+    /** True if the lease records the login's device or circuit. It does not show whether the lease is in use. */
+    public static boolean recordsLineOf(AllocationRow lease, LoginAttempt login, Attachment attachment) {
+        LeaseUsage.Binding binding = lease.usage().binding();
+        if (binding != null) {
+            return binding.line()
+                    .isRedialledBy(
+                            login.line(),
+                            login.bng().hasLabel(lease.attachment().gateway()),
+                            false);
+        }
+        long device = device(lease);
+        String circuit = lease.attachment().circuit();
+        return device != 0 ? device == login.line().mac() : !circuit.isEmpty() && circuit.equals(attachment.circuit());
     }
 
     static LineRule match(AllocationRow lease, LoginAttempt login, Attachment attachment, boolean isNameShared) {

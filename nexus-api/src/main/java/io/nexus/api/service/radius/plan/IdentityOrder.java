@@ -6,8 +6,8 @@ import static io.nexus.statemachine.allocator.session.Loops.filter;
 import io.nexus.api.service.radius.packet.PacketIdentity;
 import io.nexus.api.service.radius.session.LeaseSource;
 import io.nexus.api.service.read.StoredUnit;
-import io.nexus.statemachine.allocator.ImportedLeases;
 import io.nexus.statemachine.allocator.session.LineRule;
+import io.nexus.statemachine.allocator.session.UnboundLeases;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LoginAttempt;
@@ -67,7 +67,7 @@ public record IdentityOrder(
             }
         }
         List<AllocationRow> vacant = source.requested() == null ? vacantLeases(units, plain) : List.of();
-        filter(vacant, lease -> ImportedLeases.recordsLineOf(lease, login, identity.attachment()))
+        filter(vacant, lease -> UnboundLeases.recordsLineOf(lease, login, identity.attachment()))
                 .forEach(lease -> ordered.add(lease.holder()));
         boolean isPlainVacant =
                 any(units, unit -> unit.row().holder().equals(plain) && has.test(LineRule.UNUSED::equals, unit));
@@ -77,7 +77,7 @@ public record IdentityOrder(
             ordered.add(own); // the line returns to its former address
         }
         if (!any(units, unit -> unit.row().holder().equals(plain) && isPermanent(unit.lineLease()))) {
-            filter(vacant, lease -> isPermanent(lease) && ImportedLeases.isNumberedLine(lease.holder()))
+            filter(vacant, lease -> isPermanent(lease) && UnboundLeases.isNumberedLine(lease.holder()))
                     .forEach(lease -> ordered.add(lease.holder()));
         }
         if (isPlainVacant || needsPlainFirst) {
@@ -111,8 +111,8 @@ public record IdentityOrder(
         for (StoredUnit unit : filter(units, each -> has.test(LineRule.UNUSED::equals, each))) {
             AllocationRow lease = Objects.requireNonNull(unit.lineLease());
             if (lease.holder().equals(plain)
-                    || ImportedLeases.hasImportedIdentity(lease)
-                    || (ImportedLeases.isNumberedSession(lease.holder()) && !hasUnusedFixedAddress(units))) {
+                    || UnboundLeases.hasImportedIdentity(lease)
+                    || (UnboundLeases.isNumberedSession(lease.holder()) && !hasUnusedFixedAddress(units))) {
                 vacant.add(lease);
             }
         }
