@@ -10,6 +10,7 @@ import io.nexus.cli.transfer.validation.ImportFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -46,7 +47,9 @@ final class ImportFileFuzzer {
     @FuzzTest
     void fuzz(byte[] input) throws IOException {
         ImportFile file = new ImportFile(
-                new ImportFile.Settings(Map.of(), "", false, false, ZoneOffset.UTC, null, ""), POOLS, Map.of());
+                new ImportFile.Settings(Map.of(), "", false, false, ZoneOffset.UTC, null, "", List.of(), false),
+                POOLS,
+                Map.of());
         try (SourceFile source = SourceFile.of(new ByteArrayInputStream(input), null)) {
             file.read(source, null);
         } catch (InvalidFileException refusal) {

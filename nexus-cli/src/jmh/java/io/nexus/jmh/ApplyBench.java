@@ -6,9 +6,13 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Envelope;
 import io.nexus.statemachine.engine.Applied;
 import io.nexus.statemachine.model.AddressText;
+import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.PoolExtent;
+import io.nexus.statemachine.model.PoolOptions;
 import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.storage.Rows;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,7 +76,12 @@ public class ApplyBench {
                 List.of(),
                 List.of(),
                 0,
-                Map.of());
+                Map.of(),
+                PoolTerms.DEFAULT,
+                AddressText.parsePrefix("10.0.0.0/8").get(),
+                0,
+                PoolExtent.of(AddressText.parsePrefix("10.0.0.0/8").get()),
+                PoolOptions.DEFAULT);
         apply(List.of(new Command.OpenPool(new PoolEntry(spec, 1, SEGMENT))));
     }
 
@@ -88,7 +97,8 @@ public class ApplyBench {
     public Applied allocate() {
         List<Command> batch = new ArrayList<>(commands);
         for (int i = 0; i < commands; i++) {
-            batch.add(new Command.Allocate(1, Identity.of("subscriber-" + (next + i)), NO_MAC, null, null, 0));
+            batch.add(new Command.Allocate(
+                    1, Identity.of("subscriber-" + (next + i)), NO_MAC, null, null, 0, Attachment.NONE));
         }
         return apply(batch);
     }

@@ -1,7 +1,10 @@
 package io.nexus.jmh;
 
 import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.model.Stage;
 import io.nexus.statemachine.rows.AllocationRow;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -28,7 +31,12 @@ public class RowCodecBench {
             new byte[] {2, 0, 0, 1, 2, 3},
             START_MILLIS,
             START_MILLIS + 1_000,
-            START_MILLIS + 3_600_000);
+            START_MILLIS + 3_600_000,
+            Stage.ACTIVE,
+            Attachment.NONE,
+            START_MILLIS,
+            AllocationRow.remainingMillis(START_MILLIS + 1_000, START_MILLIS + 3_600_000),
+            LeaseUsage.NONE);
     private final byte[] bytes = row.encode();
 
     @Benchmark

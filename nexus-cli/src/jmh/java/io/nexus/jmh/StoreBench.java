@@ -4,6 +4,7 @@ import io.nexus.crdt.Position;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.Stage;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.CutoffsRow;
@@ -103,7 +104,10 @@ public class StoreBench {
                             START_MILLIS,
                             0,
                             Stage.ACTIVE,
-                            new Attachment("bng-" + unit % 8, "line-" + unit))
+                            new Attachment("bng-" + unit % 8, "line-" + unit),
+                            START_MILLIS,
+                            AllocationRow.remainingMillis(START_MILLIS, 0),
+                            LeaseUsage.NONE)
                     .encode();
             updates.add(new RowUpdate(RowKeys.allocation(1, unit), null, row));
         }

@@ -34,14 +34,6 @@ public final class FeedRing {
     private long count;
     private long bytes;
 
-    public FeedRing() {
-        this(DEFAULT_BYTES, DEFAULT_STEPS);
-    }
-
-    public FeedRing(long bytesMax, int stepsMax) {
-        this(bytesMax, stepsMax, new SpareBytes(0));
-    }
-
     /**
      * @param bytesMax the limit on encoded bytes; the newest change set is retained whatever its size
      * @param stepsMax the limit on the number of change sets

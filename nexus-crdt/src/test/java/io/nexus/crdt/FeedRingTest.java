@@ -10,7 +10,10 @@ class FeedRingTest {
 
     @Test
     void read_ofEmptyRing_saysNotHere() {
-        assertThat(new FeedRing().read(START, 1000).verdict()).isEqualTo(Verdict.NOT_HERE);
+        assertThat(new FeedRing(FeedRing.DEFAULT_BYTES, FeedRing.DEFAULT_STEPS, new SpareBytes(0))
+                        .read(START, 1000)
+                        .verdict())
+                .isEqualTo(Verdict.NOT_HERE);
     }
 
     @Test
@@ -59,7 +62,7 @@ class FeedRingTest {
 
     @Test
     void window_isBoundedByBytes_butKeepsTheNewest() {
-        FeedRing ring = new FeedRing(250, 100);
+        FeedRing ring = new FeedRing(250, 100, new SpareBytes(0));
         for (int seq = 1; seq <= 20; seq++) {
             ring.append(step(seq, 40));
             assertThat(ring.bytes()).isLessThanOrEqualTo(250);
@@ -90,7 +93,7 @@ class FeedRingTest {
 
     @Test
     void open_setsTheHeadOnce() {
-        FeedRing ring = new FeedRing();
+        FeedRing ring = new FeedRing(FeedRing.DEFAULT_BYTES, FeedRing.DEFAULT_STEPS, new SpareBytes(0));
         ring.open(START.atSeq(7));
         ring.open(START.atSeq(9));
         assertThat(ring.head()).isEqualTo(START.atSeq(7));
@@ -152,7 +155,7 @@ class FeedRingTest {
     }
 
     private static FeedRing ring(int stepsMax, int steps) {
-        FeedRing ring = new FeedRing(1 << 20, stepsMax);
+        FeedRing ring = new FeedRing(1 << 20, stepsMax, new SpareBytes(0));
         for (int seq = 1; seq <= steps; seq++) {
             ring.append(step(seq, 10));
         }

@@ -15,7 +15,7 @@ final class SimOutlet {
     private final Consumer<SimMessage> network;
     private final Map<Integer, Cursor> subscribers = new TreeMap<>();
     private final Map<Integer, SimRepair.Source> sources = new TreeMap<>();
-    private final FeedRing ring = new FeedRing(1 << 20, 6);
+    private final FeedRing ring = new FeedRing(1 << 20, 6, new SpareBytes(0));
 
     SimOutlet(SimNode node, Set<SimFlaw> flaws, Consumer<SimMessage> network) {
         this.node = node;

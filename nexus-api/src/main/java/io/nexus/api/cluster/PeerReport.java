@@ -33,15 +33,6 @@ public record PeerReport(
         boolean loading,
         List<NodeReach> reaches) {
 
-    public PeerReport(
-            String nodeId,
-            long receivedNanos,
-            Set<Integer> hosted,
-            Map<Integer, Leadership> leaderships,
-            Map<Integer, Replica> replicas) {
-        this(nodeId, receivedNanos, hosted, leaderships, replicas, Set.of(), false, false, List.of());
-    }
-
     /** Returns the peer's own reach. A peer that reports none is assumed to reach every node. */
     public NodeReach ownReach() {
         return reaches.stream()
@@ -73,11 +64,7 @@ public record PeerReport(
             @Nullable String leader,
             long term,
             @Nullable Digest digest,
-            long logIndex) {
-        public Replica(int incarnation, long seq, boolean intact, @Nullable String leader, long term) {
-            this(incarnation, seq, intact, leader, term, null, 0);
-        }
-    }
+            long logIndex) {}
 
     public static PeerReport of(HeartbeatReply reply, long receivedNanos) {
         Map<Integer, Leadership> leaderships = new HashMap<>();

@@ -1,7 +1,6 @@
 package io.nexus.api.config;
 
 import io.nexus.api.cluster.PeerAddresses;
-import io.nexus.api.raft.group.RatisSettings;
 import io.nexus.statemachine.model.ExpiryLimits;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,38 +20,6 @@ public record NodeConfig(
         SecurityConfig security,
         ExpiryLimits leases,
         @Nullable RadiusConfig radius) {
-    /** Creates a configuration without a RADIUS endpoint. */
-    public NodeConfig(
-            Cluster cluster,
-            Clset clset,
-            Hashring hashring,
-            Api api,
-            Node node,
-            Limits limits,
-            Snapshots snapshots,
-            SecurityConfig security,
-            ExpiryLimits leases) {
-        this(cluster, clset, hashring, api, node, limits, snapshots, security, leases, null);
-    }
-
-    /** Creates a configuration with the default limits for overdue leases. */
-    public NodeConfig(
-            Cluster cluster,
-            Clset clset,
-            Hashring hashring,
-            Api api,
-            Node node,
-            Limits limits,
-            Snapshots snapshots,
-            SecurityConfig security) {
-        this(cluster, clset, hashring, api, node, limits, snapshots, security, ExpiryLimits.DEFAULT);
-    }
-
-    /** Creates a configuration without TLS or authentication. */
-    public NodeConfig(
-            Cluster cluster, Clset clset, Hashring hashring, Api api, Node node, Limits limits, Snapshots snapshots) {
-        this(cluster, clset, hashring, api, node, limits, snapshots, SecurityConfig.NONE);
-    }
 
     /**
      * The node's identity and the cluster that it belongs to.
@@ -80,51 +47,6 @@ public record NodeConfig(
 
         public Cluster {
             peers = peers.stream().distinct().toList();
-        }
-
-        /** Creates the settings of a node with the default election timeout. */
-        public Cluster(
-                String peerId,
-                List<HostPort> peers,
-                HostPort peerAddr,
-                HostPort raftAddr,
-                String advertiseHost,
-                int segments,
-                boolean autoJoin,
-                boolean mayBootstrap) {
-            this(
-                    peerId,
-                    peers,
-                    peerAddr,
-                    raftAddr,
-                    advertiseHost,
-                    segments,
-                    autoJoin,
-                    mayBootstrap,
-                    RatisSettings.DEFAULT_ELECTION_TIMEOUT);
-        }
-
-        /** Creates the settings of a node that may bootstrap a cluster. */
-        public Cluster(
-                String peerId,
-                List<HostPort> peers,
-                HostPort peerAddr,
-                HostPort raftAddr,
-                String advertiseHost,
-                int segments,
-                boolean autoJoin) {
-            this(peerId, peers, peerAddr, raftAddr, advertiseHost, segments, autoJoin, true);
-        }
-
-        /** Creates the settings of a node that admits other nodes only with a join token. */
-        public Cluster(
-                String peerId,
-                List<HostPort> peers,
-                HostPort peerAddr,
-                HostPort raftAddr,
-                String advertiseHost,
-                int segments) {
-            this(peerId, peers, peerAddr, raftAddr, advertiseHost, segments, false);
         }
 
         public boolean hasAutoSegments() {
@@ -156,10 +78,6 @@ public record NodeConfig(
      */
     public record Hashring(int virtualNodes, int replication, Duration rebalanceDelay, boolean hasDefaultReplication) {
         static final int DEFAULT_REPLICATION = 3;
-
-        public Hashring(int virtualNodes, int replication, Duration rebalanceDelay) {
-            this(virtualNodes, replication, rebalanceDelay, false);
-        }
 
         /** Returns {@code hashring.replication} as it was configured, where 0 means the cluster's default. */
         public int configuredReplication() {

@@ -47,40 +47,6 @@ public record RadiusClient(
         pools = List.copyOf(pools);
     }
 
-    /** Creates an entry with the automatic interval, which acts on Accounting-On. */
-    public RadiusClient(
-            String name,
-            List<Prefix> networks,
-            SharedSecret secret,
-            Mode mode,
-            List<Upstream> upstreams,
-            List<String> pools,
-            String space,
-            String subscriberId,
-            String credential,
-            boolean unsignedClients,
-            boolean unsignedUpstreams,
-            int disconnectPort) {
-        this(
-                name,
-                networks,
-                secret,
-                mode,
-                upstreams,
-                pools,
-                space,
-                subscriberId,
-                credential,
-                unsignedClients,
-                unsignedUpstreams,
-                disconnectPort,
-                InterimInterval.AUTO,
-                false,
-                ReplyRules.DEFAULT,
-                SecretOverrides.NONE,
-                Forwarding.DEFAULT);
-    }
-
     /** Returns this entry with other AAA servers. */
     public RadiusClient withUpstreams(List<Upstream> servers) {
         return new RadiusClient(

@@ -18,10 +18,6 @@ public record RadiusConfig(@Nullable HostPort authAddr, HostPort acctAddr, Path 
     static final int AUTH_PORT = 1812;
     static final int ACCT_PORT = 1813;
 
-    public RadiusConfig(@Nullable HostPort authAddr, HostPort acctAddr, Path clientsFile) {
-        this(authAddr, acctAddr, clientsFile, "");
-    }
-
     /** Returns warnings about entries that are valid, but will probably not work or expose passwords. */
     public List<String> warnings(RadiusClients clients) {
         return Stream.of(missingLoginPort(clients), mixedSecrets(clients), exposedUpstreamSecret(clients))

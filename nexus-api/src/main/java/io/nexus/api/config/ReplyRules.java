@@ -17,15 +17,11 @@ public record ReplyRules(
         boolean alwaysSendsClass,
         Reauthenticates reauthenticates) {
     /** The rules of an entry that sets none. */
-    public static final ReplyRules DEFAULT = new ReplyRules(NetmaskMeaning.AUTO, List.of(), List.of());
+    public static final ReplyRules DEFAULT =
+            new ReplyRules(NetmaskMeaning.AUTO, List.of(), List.of(), false, Reauthenticates.AUTO);
 
     public ReplyRules {
         noAddress = List.copyOf(noAddress);
         ignored = List.copyOf(ignored);
-    }
-
-    /** Creates rules that add Nexus' Class only to a reply without one. */
-    public ReplyRules(NetmaskMeaning netmask, List<LoginExemption> noAddress, List<LoginExemption> ignored) {
-        this(netmask, noAddress, ignored, false, Reauthenticates.AUTO);
     }
 }

@@ -27,22 +27,11 @@ public record SecurityConfig(
 
     /** The settings of a configuration without a security section. */
     public static final SecurityConfig NONE =
-            new SecurityConfig(null, Authentication.OFF, List.of(), List.of(), 0, null);
+            new SecurityConfig(null, Authentication.OFF, List.of(), List.of(), 0, Duration.ofHours(1), null);
 
     public SecurityConfig {
         adminKeyHashes = List.copyOf(adminKeyHashes);
         allowedHosts = List.copyOf(allowedHosts);
-    }
-
-    /** Creates the settings with a revocation window of one hour. */
-    public SecurityConfig(
-            @Nullable TlsSettings tls,
-            Authentication authentication,
-            List<String> adminKeyHashes,
-            List<String> allowedHosts,
-            int rateLimit,
-            @Nullable AuditLog auditLog) {
-        this(tls, authentication, adminKeyHashes, allowedHosts, rateLimit, Duration.ofHours(1), auditLog);
     }
 
     /** Whether clients must identify themselves. */

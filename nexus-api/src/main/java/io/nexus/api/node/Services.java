@@ -186,7 +186,7 @@ final class Services implements AutoCloseable {
         catalogueDirectory = base.pools().catalogueDirectory();
         groupReader = new PoolGroupReader(base.store(), groupThreads);
         readView = new UnusedSegmentView(gate.cluster(), base.pools());
-        freshness = new ReplicaFreshness(base.store(), readView, gate.groups(), gate.lookups());
+        freshness = new ReplicaFreshness(base.store(), readView, gate.groups(), gate.lookups(), Map.of());
         singleReplicaPools = new SingleReplicaPools(gate.cluster(), replication);
 
         lookups = new LookupService(gate.lookups(), self, base.meters());

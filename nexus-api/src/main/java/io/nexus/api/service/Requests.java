@@ -43,31 +43,6 @@ public final class Requests {
             Terms terms,
             long replicas,
             PoolOptions options) {
-        /** Uses the default options, lease policy and replication factor. */
-        public NewPool(
-                String id,
-                String cidr,
-                int prefixLength,
-                String gateway,
-                List<String> exclusions,
-                List<String> dns,
-                String space,
-                long defaultTtlSeconds,
-                Map<String, String> metadata) {
-            this(
-                    id,
-                    cidr,
-                    prefixLength,
-                    gateway,
-                    exclusions,
-                    dns,
-                    space,
-                    defaultTtlSeconds,
-                    metadata,
-                    Terms.DEFAULT,
-                    0,
-                    PoolOptions.DEFAULT);
-        }
 
         public NewPool withDefaultReplicas() {
             return new NewPool(
@@ -117,9 +92,6 @@ public final class Requests {
             Set<String> fields,
             boolean takesShare,
             @Nullable Integer ifRevision) {
-        public PoolChange(NewPool body, Set<String> fields) {
-            this(body, fields, false, null);
-        }
 
         public PoolChange {
             fields = Set.copyOf(fields);

@@ -55,16 +55,7 @@ public final class Watches implements AutoCloseable {
             List<String> prefixes,
             String resumeToken,
             boolean snapshot,
-            String gateway) {
-        public Request(
-                List<String> pools,
-                List<String> subscribers,
-                List<String> prefixes,
-                String resumeToken,
-                boolean snapshot) {
-            this(pools, subscribers, prefixes, resumeToken, snapshot, "");
-        }
-    }
+            String gateway) {}
 
     /** The transport's handle on an open watch. Any thread may call it. */
     public interface Watch {

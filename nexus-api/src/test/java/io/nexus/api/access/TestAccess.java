@@ -5,6 +5,7 @@ import io.nexus.api.config.SecurityConfig;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.CommandIds;
+import io.nexus.api.service.access.CallContextFactories;
 import io.nexus.api.service.access.CallContextFactory;
 import io.nexus.api.service.access.CredentialReplica;
 import io.nexus.api.service.access.Scope;
@@ -63,7 +64,7 @@ public final class TestAccess implements CredentialReplica {
         CommandRouter router = (segment, id, command, deadline) -> {
             throw new AssertionError("Unexpected command " + command);
         };
-        return new CallContextFactory(
+        return CallContextFactories.of(
                 pools, new PoolResolver(pools, pools.catalogueDirectory(), router, ids, System::nanoTime), ids);
     }
 

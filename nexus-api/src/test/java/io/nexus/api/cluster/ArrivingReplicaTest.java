@@ -90,7 +90,7 @@ final class ArrivingReplicaTest {
     /** As its last heartbeat said. */
     private void ownerHasNotTakenItIn(String owner) {
         watch.setPeers(List.of(owner));
-        watch.recordReply(new PeerReport(
+        watch.recordReply(SamplePeerReports.of(
                 owner, NOW, Set.of(SEGMENT), Map.of(SEGMENT, new PeerReport.Leadership(6, false, Set.of())), Map.of()));
     }
 

@@ -84,14 +84,14 @@ public abstract class ReconcilerFixture {
 
     public void report(String node, Set<Integer> hosted, Map<Integer, PeerReport.Leadership> led) {
         now += TimeUnit.MILLISECONDS.toNanos(1);
-        watch.recordReply(new PeerReport(node, now, hosted, led, Map.of()));
+        watch.recordReply(SamplePeerReports.of(node, now, hosted, led, Map.of()));
     }
 
     /** The node's copy of a segment that it is a member of. */
     public void reportCopy(String node, int segment, boolean intact) {
         now += TimeUnit.MILLISECONDS.toNanos(1);
-        PeerReport.Replica copy = new PeerReport.Replica(1, 7, intact, null, 1);
-        watch.recordReply(new PeerReport(node, now, Set.of(segment), Map.of(), Map.of(segment, copy)));
+        PeerReport.Replica copy = new PeerReport.Replica(1, 7, intact, null, 1, null, 0);
+        watch.recordReply(SamplePeerReports.of(node, now, Set.of(segment), Map.of(), Map.of(segment, copy)));
     }
 
     private final class Control implements RaftGroupControl {

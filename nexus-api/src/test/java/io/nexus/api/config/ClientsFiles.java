@@ -24,6 +24,6 @@ public final class ClientsFiles {
         }
         Path file = Files.writeString(dir.resolve("radius.yaml"), entry + "}");
         return RadiusClientsFile.read(
-                new RadiusConfig(null, new HostPort("127.0.0.1", 1813), file), AttributeDictionary.names());
+                new RadiusConfig(null, new HostPort("127.0.0.1", 1813), file, ""), AttributeDictionary.names());
     }
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.config.ConfigLoader.Loaded;
 import io.nexus.api.config.ConfigLoader.Setting;
+import io.nexus.api.raft.group.RatisSettings;
+import io.nexus.statemachine.model.ExpiryLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +36,10 @@ final class ConfigLoaderTest {
                                 new HostPort("", 9002),
                                 new HostPort("", 9003),
                                 "",
-                                NodeConfig.Cluster.AUTO_SEGMENTS),
+                                NodeConfig.Cluster.AUTO_SEGMENTS,
+                                false,
+                                true,
+                                RatisSettings.DEFAULT_ELECTION_TIMEOUT),
                         new NodeConfig.Clset(
                                 "nexus",
                                 Duration.ofSeconds(5),
@@ -56,7 +61,10 @@ final class ConfigLoaderTest {
                                 Duration.ofSeconds(2),
                                 1000,
                                 32L << 20),
-                        new NodeConfig.Snapshots(32L << 20, Duration.ofMinutes(10))));
+                        new NodeConfig.Snapshots(32L << 20, Duration.ofMinutes(10)),
+                        SecurityConfig.NONE,
+                        ExpiryLimits.DEFAULT,
+                        null));
     }
 
     @Test
@@ -103,7 +111,10 @@ final class ConfigLoaderTest {
                                 new HostPort("10.0.0.1", 19002),
                                 new HostPort("", 19003),
                                 "nexus-0.nexus",
-                                4),
+                                4,
+                                false,
+                                true,
+                                RatisSettings.DEFAULT_ELECTION_TIMEOUT),
                         new NodeConfig.Clset(
                                 "isp-a",
                                 Duration.ofMillis(500),
@@ -111,7 +122,7 @@ final class ConfigLoaderTest {
                                 Duration.ofMinutes(2),
                                 3,
                                 Duration.ofHours(1)),
-                        new NodeConfig.Hashring(64, 5, Duration.ofMinutes(5)),
+                        new NodeConfig.Hashring(64, 5, Duration.ofMinutes(5), false),
                         new NodeConfig.Api(new HostPort("127.0.0.1", 19000), new HostPort("::1", 19001)),
                         new NodeConfig.Node(Path.of("/var/lib/nexus"), Optional.of(1L << 30)),
                         new NodeConfig.Limits(
@@ -125,7 +136,10 @@ final class ConfigLoaderTest {
                                 Duration.ofSeconds(3),
                                 12,
                                 2L << 20),
-                        new NodeConfig.Snapshots(2L << 20, Duration.ofHours(1))));
+                        new NodeConfig.Snapshots(2L << 20, Duration.ofHours(1)),
+                        SecurityConfig.NONE,
+                        ExpiryLimits.DEFAULT,
+                        null));
     }
 
     @Test

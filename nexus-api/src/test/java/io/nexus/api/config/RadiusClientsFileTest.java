@@ -208,7 +208,7 @@ final class RadiusClientsFileTest {
     private RadiusClients read(String text) throws IOException {
         Path file = Files.writeString(dir.resolve("radius.yaml"), text);
         return RadiusClientsFile.read(
-                new RadiusConfig(new HostPort("10.0.0.1", 1812), new HostPort("10.0.0.1", 1813), file),
+                new RadiusConfig(new HostPort("10.0.0.1", 1812), new HostPort("10.0.0.1", 1813), file, ""),
                 AttributeDictionary.names());
     }
 }

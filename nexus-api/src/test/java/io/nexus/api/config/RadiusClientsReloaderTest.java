@@ -103,7 +103,7 @@ final class RadiusClientsReloaderTest {
     }
 
     private RadiusClientsReloader newReloader() {
-        RadiusConfig config = new RadiusConfig(null, new HostPort("127.0.0.1", 1813), dir.resolve("radius.yaml"));
+        RadiusConfig config = new RadiusConfig(null, new HostPort("127.0.0.1", 1813), dir.resolve("radius.yaml"), "");
         return new RadiusClientsReloader(() -> RadiusClientsFile.read(config, List.of(), host -> {
             if (!resolves) {
                 throw new UnknownHostException(host);

@@ -24,11 +24,11 @@ final class RadiusConfigTest {
         HostPort accounting = new HostPort("10.0.0.1", 1813);
 
         assertThat(ConfigLoader.load(file, Map.of(), "box").config().radius())
-                .isEqualTo(new RadiusConfig(null, accounting, dir.resolve("r.yaml")));
+                .isEqualTo(new RadiusConfig(null, accounting, dir.resolve("r.yaml"), ""));
         assertThat(ConfigLoader.load(file, Map.of("NEXUS_RADIUS_AUTH_ADDR", "2001:db8::1"), "box")
                         .config()
                         .radius())
-                .isEqualTo(new RadiusConfig(new HostPort("2001:db8::1", 1812), accounting, dir.resolve("r.yaml")));
+                .isEqualTo(new RadiusConfig(new HostPort("2001:db8::1", 1812), accounting, dir.resolve("r.yaml"), ""));
     }
 
     @ParameterizedTest

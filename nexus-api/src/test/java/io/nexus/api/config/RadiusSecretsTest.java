@@ -28,8 +28,8 @@ final class RadiusSecretsTest {
 
     @BeforeEach
     void writeSecrets() throws IOException {
-        config =
-                new RadiusConfig(new HostPort("10.0.0.1", 1812), new HostPort("10.0.0.1", 1813), dir.resolve("r.yaml"));
+        config = new RadiusConfig(
+                new HostPort("10.0.0.1", 1812), new HostPort("10.0.0.1", 1813), dir.resolve("r.yaml"), "");
         write("a", "hunter-a");
         write("b", "hunter-b");
         write("table", "10.1.0.1 hunter-1\n10.1.0.2 hunter-2\n10.2.0.1 hunter-3\n");

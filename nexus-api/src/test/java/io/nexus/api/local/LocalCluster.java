@@ -25,6 +25,7 @@ import io.nexus.api.replication.source.FeedHub;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Readiness;
 import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.access.CallContextFactories;
 import io.nexus.api.service.access.CallContextFactory;
 import io.nexus.api.service.access.CredentialExpiry;
 import io.nexus.api.service.access.Scope;
@@ -197,10 +198,10 @@ public final class LocalCluster implements AutoCloseable {
         router.steps(catalogueDirectory::onStep);
         PoolResolver poolResolver =
                 new PoolResolver(directory, catalogueDirectory.catalogueDirectory(), router, ids, nanoClock::get);
-        contexts = new CallContextFactory(directory, poolResolver, ids, access::credentials);
+        contexts = CallContextFactories.of(directory, poolResolver, ids, access::credentials);
         latestContexts = contexts;
-        ReplicaFreshness ages =
-                new ReplicaFreshness(store, new SteadyCluster(NODE, plan(), ageMillis::get), new Groups(), lookups);
+        ReplicaFreshness ages = new ReplicaFreshness(
+                store, new SteadyCluster(NODE, plan(), ageMillis::get), new Groups(), lookups, Map.of());
         bngs = new BngQueryService(ages, () -> Instant.ofEpochMilli(clockMillis.get()), threads);
         InstantSource leaseClock = () -> Instant.ofEpochMilli(clockMillis.get());
         radiusCounters = new RadiusCounters(leaseClock, () -> TimeUnit.MILLISECONDS.toNanos(clockMillis.get()));
@@ -238,7 +239,7 @@ public final class LocalCluster implements AutoCloseable {
         pools = new PoolService(
                 router,
                 ages,
-                new SingleReplicaPools(new SteadyCluster(NODE, plan()), 3),
+                new SingleReplicaPools(new SteadyCluster(NODE, plan()), ReplicationFactor.fixed(3)),
                 lookups,
                 new BlockService(router, ages, leaseClock, threads),
                 leaseClock);

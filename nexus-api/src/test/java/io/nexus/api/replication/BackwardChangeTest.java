@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.AllocationRowBuilder;
 import io.nexus.statemachine.rows.RowKeys;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -37,8 +38,9 @@ class BackwardChangeTest {
     /** Gives one address these lengths in turn, and waits until the replica has applied and checked each change. */
     private static void write(FeedNode leader, FeedNode replica, int... lengths) {
         for (int length : lengths) {
-            AllocationRow row =
-                    new AllocationRow(AllocType.SESSION, length, 1, 1, 1, Identity.of("jane"), new byte[0], 1, 1, 2);
+            AllocationRow row = new AllocationRowBuilder(
+                            AllocType.SESSION, length, 1, 1, 1, Identity.of("jane"), new byte[0], 1, 1, 2)
+                    .build();
             leader.hub.onStep(leader.commit(RowKeys.allocation(1, 2), row.encode()));
             awaitLevel(replica, leader);
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.cluster.PeerReport;
 import io.nexus.api.cluster.PeerReports;
+import io.nexus.api.cluster.SamplePeerReports;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -13,8 +14,8 @@ class PeerProgressTest {
 
     @Test
     void heartbeats_tellOfTheCopiesThatNodesHave() {
-        PeerReport one = report("one", Map.of(3, new PeerReport.Replica(1, 17, true, null, 4)));
-        PeerReport two = report("two", Map.of(3, new PeerReport.Replica(1, 9, false, "one", 4)));
+        PeerReport one = report("one", Map.of(3, new PeerReport.Replica(1, 17, true, null, 4, null, 0)));
+        PeerReport two = report("two", Map.of(3, new PeerReport.Replica(1, 9, false, "one", 4, null, 0)));
         PeerReport three = report("three", Map.of());
         PeerProgress progress = PeerProgress.from(new PeerReports() {
             @Override
@@ -34,6 +35,6 @@ class PeerProgressTest {
     }
 
     private static PeerReport report(String nodeId, Map<Integer, PeerReport.Replica> copies) {
-        return new PeerReport(nodeId, 0, Set.of(), Map.of(), copies);
+        return SamplePeerReports.of(nodeId, 0, Set.of(), Map.of(), copies);
     }
 }

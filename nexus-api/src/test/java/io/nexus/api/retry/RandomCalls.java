@@ -14,6 +14,7 @@ import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.IspEntry;
 import io.nexus.statemachine.model.IspSpec;
+import io.nexus.statemachine.model.LoginPolicy;
 import io.nexus.statemachine.model.Role;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -205,7 +206,8 @@ final class RandomCalls {
 
     private static String restoreCatalogue() {
         GroupEntry group = new GroupEntry("restored", "default", Family.IPV4, List.of("b"), 1, 1, 0);
-        IspEntry isp = new IspEntry(new IspSpec("restored", "", "", List.of(), List.of(), Map.of()), 1);
+        IspEntry isp =
+                new IspEntry(new IspSpec("restored", "", "", List.of(), List.of(), Map.of(), LoginPolicy.DEFAULT), 1);
         return "groups: " + quoted(GroupEntryCodec.encode(group)) + " isps: " + quoted(IspEntryCodec.encode(isp));
     }
 

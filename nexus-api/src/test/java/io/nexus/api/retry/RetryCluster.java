@@ -103,7 +103,8 @@ final class RetryCluster implements AutoCloseable {
                             () -> Instant.ofEpochMilli(cluster.clockMillis.get()),
                             memberList.plan().nodes().get(0))),
             new RestoreEndpoint(
-                    new PoolRestorer(cluster.router, new SingleReplicaPools(memberList, 3), () -> "c"),
+                    new PoolRestorer(
+                            cluster.router, new SingleReplicaPools(memberList, ReplicationFactor.fixed(3)), () -> "c"),
                     new CatalogueRestorer(cluster.router, reader),
                     null,
                     AccessInterceptor::context)

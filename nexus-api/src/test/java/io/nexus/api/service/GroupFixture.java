@@ -5,6 +5,7 @@ import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.access.CallContextFactories;
 import io.nexus.api.service.access.CallContextFactory;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.allocation.AllocationService;
@@ -26,6 +27,7 @@ import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.PoolSpecBuilder;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.NexusIndexRule;
@@ -87,7 +89,7 @@ public final class GroupFixture {
         CommandIds ids = new CommandIds();
         PoolResolver poolResolver =
                 new PoolResolver(directory, directory.catalogueDirectory(), router, ids, System::nanoTime);
-        contexts = new CallContextFactory(directory, poolResolver, ids);
+        contexts = CallContextFactories.of(directory, poolResolver, ids);
         allocations = new AllocationService(
                 new PoolGroupReader(store, Runnable::run),
                 router,
@@ -144,9 +146,12 @@ public final class GroupFixture {
 
     /** A pool of its segment; the id decides which that is. */
     public PoolEntry pool(String id, String cidr, PoolTerms terms) {
-        PoolSpec spec = new PoolSpec(
-                id, "default", AddressText.parsePrefix(cidr).get(), 32, null, List.of(), List.of(), 0, Map.of(), terms);
-        PoolEntry pool = Objects.requireNonNull(((Outcome.Accepted) decide(0, new Command.CreatePool(spec))).pool());
+        PoolSpec spec = new PoolSpecBuilder(
+                        id, "default", AddressText.parsePrefix(cidr).get(), 32, null, List.of(), List.of(), 0, Map.of())
+                .terms(terms)
+                .build();
+        PoolEntry pool =
+                Objects.requireNonNull(((Outcome.Accepted) decide(0, new Command.CreatePool(spec, List.of()))).pool());
         decide(pool.segment(), new Command.OpenPool(pool));
         return pool;
     }

@@ -12,6 +12,7 @@ import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Seeded;
+import io.nexus.statemachine.model.Thresholds;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -41,7 +42,9 @@ final class GroupWalkProperties {
                 60,
                 60,
                 0,
-                0);
+                0,
+                false,
+                Thresholds.NONE);
     }
 
     @Test

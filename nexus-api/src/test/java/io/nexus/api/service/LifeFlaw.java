@@ -67,7 +67,10 @@ enum LifeFlaw {
         if (there != null && UnitRow.decode(there) instanceof AllocationRow row) {
             Identity owner = row.owner();
             log.submit(
-                    segment, ~row.commandId(), new Command.Release(RowKeys.instance(key), owner, null), Long.MAX_VALUE);
+                    segment,
+                    ~row.commandId(),
+                    new Command.Release(RowKeys.instance(key), owner, null, 0, ""),
+                    Long.MAX_VALUE);
         }
     }
 

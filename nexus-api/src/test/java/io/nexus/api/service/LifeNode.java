@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.admin.backup.PoolRestorer;
 import io.nexus.api.cluster.SteadyCluster;
+import io.nexus.api.cluster.ring.ReplicationFactor;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.service.LifeTruth.Has;
 import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.access.CallContextFactories;
 import io.nexus.api.service.access.CallContextFactory;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.allocation.AllocationService;
@@ -78,7 +80,7 @@ final class LifeNode {
         reader = new StoreReader(store, seen);
         CommandIds ids = new CommandIds();
         PoolResolver poolResolver = new PoolResolver(seen, directory.catalogueDirectory(), router, ids, nanoClock);
-        contexts = new CallContextFactory(seen, poolResolver, ids);
+        contexts = CallContextFactories.of(seen, poolResolver, ids);
         allocations = new AllocationService(
                 new PoolGroupReader(store, Runnable::run),
                 router,
@@ -86,8 +88,8 @@ final class LifeNode {
                 new Meters(MetricNames.base()),
                 poolId -> 0);
         SteadyCluster cluster = new SteadyCluster("n", plan);
-        SingleReplicaPools lone = new SingleReplicaPools(cluster, 3);
-        ReplicaFreshness ages = new ReplicaFreshness(store, cluster, new NobodyKnown(), lookups);
+        SingleReplicaPools lone = new SingleReplicaPools(cluster, ReplicationFactor.fixed(3));
+        ReplicaFreshness ages = new ReplicaFreshness(store, cluster, new NobodyKnown(), lookups, Map.of());
         pools = new PoolService(
                 router,
                 ages,

@@ -126,11 +126,11 @@ final class LifeWorld {
             SUBSCRIBERS.forEach(each -> callers.release(node, each, pool));
             return callers.delete(node, pool);
         } else if (kind < 16) {
-            Requests.PoolChange wider = new Requests.PoolChange(pool(pool, "10.0.0.0/28"), Set.of("cidr"));
+            Requests.PoolChange wider = new Requests.PoolChange(pool(pool, "10.0.0.0/28"), Set.of("cidr"), false, null);
             return callers.note("grow", node.pools.update(wider, Idempotency.NONE, node.context()));
         } else if (kind < 18) {
             String part = "10.0.0." + 4 * random.nextInt(4) + "/30";
-            Requests.PoolChange narrower = new Requests.PoolChange(pool(pool, part), Set.of("cidr"));
+            Requests.PoolChange narrower = new Requests.PoolChange(pool(pool, part), Set.of("cidr"), false, null);
             return callers.note("shrink", node.pools.update(narrower, Idempotency.NONE, node.context()));
         } else if (kind < 31) {
             return callers.allocate(node, subscriber, pool);
@@ -161,7 +161,7 @@ final class LifeWorld {
     }
 
     private static Requests.NewPool pool(String id, String cidr) {
-        return new Requests.NewPool(id, cidr, 0, "", List.of(), List.of(), "", 0, Map.of());
+        return NewPools.of(id, cidr, 0, "", List.of(), List.of(), "", 0, Map.of());
     }
 
     private void feed(LifeNode node, int segment) {

@@ -34,7 +34,7 @@ class RequestFingerprintTest {
                 released.replicas(),
                 new Requests.PoolOptions(
                         "10.1.0.10-10.1.0.99", true, "Framed-IP-Address", 28, "10.1.0.64/27", List.of("10.1.0.11")));
-        Record plain = new Requests.NewPool("q", "", 0, "", List.of(), List.of(), "", 0, Map.of());
+        Record plain = NewPools.of("q", "", 0, "", List.of(), List.of(), "", 0, Map.of());
 
         assertThat(withOneComponentOf(full, plain))
                 .hasSizeGreaterThan(20)

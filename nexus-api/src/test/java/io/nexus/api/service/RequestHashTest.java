@@ -27,10 +27,12 @@ import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.Expiry;
 import io.nexus.statemachine.model.Family;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.IspEntry;
 import io.nexus.statemachine.model.IspSpec;
+import io.nexus.statemachine.model.LoginPolicy;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Role;
@@ -152,7 +154,8 @@ class RequestHashTest {
     @Test
     void limitedCaller() {
         createPool("p", "10.0.0.0/24");
-        Credential.Limits limits = new Credential.Limits(List.of("q", "p"), List.of("vrf"), List.of("i"));
+        Credential.Limits limits =
+                new Credential.Limits(List.of("q", "p"), List.of("vrf"), List.of("i"), Grants.NONE, "");
         Scope scope = Scope.of(limits, cluster.directory, cluster.catalogueDirectory.catalogueDirectory());
         CallContext limited = cluster.contexts.create(scope, LocalCluster.deadlineNanos());
         check(cluster.pools.unreserve("p", "10.0.0.9", ID, limited), "60a81f08ad55f7f8 1e7daaae");
@@ -207,14 +210,15 @@ class RequestHashTest {
     @Test
     void restore() {
         PoolEntry pool = createPool("p", "10.0.0.0/24");
-        PoolRestorer pools = new PoolRestorer(cluster.router, new SingleReplicaPools(new DeadCluster(), 3), () -> "c");
-        PoolRestorer.BackupPool backup =
-                new PoolRestorer.BackupPool(5, 6, pool, new CountersRow(0, 0, 0, 253, 0, 0, 0), 0, false, 0, 0, 0);
+        PoolRestorer pools = new PoolRestorer(
+                cluster.router, new SingleReplicaPools(new DeadCluster(), ReplicationFactor.fixed(3)), () -> "c");
+        PoolRestorer.BackupPool backup = new PoolRestorer.BackupPool(
+                5, 6, pool, new CountersRow(0, 0, 0, 253, 0, 0, 0, 0, 0), 0, false, 0, 0, 0);
         check(pools.restorePool(backup, PoolRestorer.Precondition.NONE, ID, deadline()), "5f3526fb4a3ea7fd 00000036");
         CatalogueRestorer catalogue =
                 new CatalogueRestorer(cluster.router, new PoolGroupReader(cluster.store, Runnable::run));
         GroupEntry group = new GroupEntry("g", "default", Family.IPV4, List.of("p"), 1, 1, 0);
-        IspEntry isp = new IspEntry(new IspSpec("i", "", "", List.of(), List.of(), Map.of()), 1);
+        IspEntry isp = new IspEntry(new IspSpec("i", "", "", List.of(), List.of(), Map.of(), LoginPolicy.DEFAULT), 1);
         check(
                 catalogue.restoreGroupsAndIsps(List.of(group), List.of(isp), ID, deadline()),
                 "f2b12b3ba2686097 00000000",
@@ -240,7 +244,7 @@ class RequestHashTest {
     }
 
     private static Requests.NewPool pool(String id, String cidr) {
-        return new Requests.NewPool(id, cidr, 0, "", List.of(), List.of(), "", 600, Map.of());
+        return NewPools.of(id, cidr, 0, "", List.of(), List.of(), "", 600, Map.of());
     }
 
     static Requests.NewPool withEverySetting(String id, AllocPolicy policy, HoldPolicy holdPolicy) {
@@ -263,7 +267,8 @@ class RequestHashTest {
     }
 
     private CompletableFuture<?> update(Requests.NewPool body) {
-        return cluster.pools.update(new Requests.PoolChange(body, Set.of("policy", "dns", "metadata")), ID, deadline());
+        return cluster.pools.update(
+                new Requests.PoolChange(body, Set.of("policy", "dns", "metadata"), false, null), ID, deadline());
     }
 
     private CompletableFuture<?> reserve(Requests.Reserve request) {

@@ -11,6 +11,7 @@ import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.Thresholds;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
@@ -42,7 +43,8 @@ final class ShrinkingGroupTest {
 
     @Test
     void whoMayNotReturnToWhatLeaves_getsWhatAnotherPoolHas() {
-        PoolTerms terms = new PoolTerms(AllocPolicy.LOWEST, HoldPolicy.SOFT, 3_600, 0, 0, 60, 0, 0);
+        PoolTerms terms =
+                new PoolTerms(AllocPolicy.LOWEST, HoldPolicy.SOFT, 3_600, 0, 0, 60, 0, 0, false, Thresholds.NONE);
         PoolEntry first = nexus.pool("first", "10.0.0.0/30", terms); // one address
         PoolEntry second = nexus.pool("second", "10.0.1.0/29", terms);
         assertThat(first.segment()).as("pools in different segments").isNotEqualTo(second.segment());

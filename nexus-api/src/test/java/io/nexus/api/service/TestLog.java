@@ -26,6 +26,7 @@ import io.nexus.statemachine.model.Incarnation;
 import io.nexus.statemachine.model.IspEntry;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.PoolSpecBuilder;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Restoration;
 import io.nexus.statemachine.rows.CutoffsRow;
@@ -61,7 +62,9 @@ public final class TestLog {
     }
 
     public static PoolEntry pool(String id, String cidr, int unitLength, int instance, int segment) {
-        PoolSpec spec = new PoolSpec(id, "default", prefix(cidr), unitLength, null, List.of(), List.of(), 0, Map.of());
+        PoolSpec spec = new PoolSpecBuilder(
+                        id, "default", prefix(cidr), unitLength, null, List.of(), List.of(), 0, Map.of())
+                .build();
         return new PoolEntry(spec, instance, segment);
     }
 
@@ -80,7 +83,8 @@ public final class TestLog {
     }
 
     public Step allocate(PoolEntry pool, String subscriber) {
-        return apply(new Command.Allocate(pool.instance(), Identity.of(subscriber), new byte[0], null, null, 0));
+        return apply(new Command.Allocate(
+                pool.instance(), Identity.of(subscriber), new byte[0], null, null, 0, Attachment.NONE));
     }
 
     public Step move(PoolEntry pool, String subscriber, String gateway) {
@@ -93,11 +97,11 @@ public final class TestLog {
     }
 
     public Step bindBlock(PoolEntry pool, String block, String gateway) {
-        return apply(new BlockCommand.BindBlock(pool.instance(), prefix(block), gateway));
+        return apply(new BlockCommand.BindBlock(pool.instance(), prefix(block), gateway, false));
     }
 
     public Step release(PoolEntry pool, String subscriber) {
-        return apply(new Command.Release(pool.instance(), Identity.of(subscriber), null));
+        return apply(new Command.Release(pool.instance(), Identity.of(subscriber), null, 0, ""));
     }
 
     /** The release of all that came through the gateway is decided, and no allocation's row is changed yet. */

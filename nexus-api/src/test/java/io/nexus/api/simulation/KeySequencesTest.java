@@ -3,10 +3,12 @@ package io.nexus.api.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.NewPools;
 import io.nexus.api.service.Requests;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.TablePage;
 import io.nexus.statemachine.model.Credential.Limits;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.UnitRow;
@@ -31,7 +33,7 @@ class KeySequencesTest {
     private final SimulatedCluster cluster = new SimulatedCluster(run, new Outages(run));
     private final String pool =
             Isp.source(run, cluster, PoolSettings.DEFAULT, "v4", List.of("10.0.0.0/30"), 0, LEASE_SECONDS);
-    private final Limits narrow = new Limits(List.of(pool), List.of(), List.of());
+    private final Limits narrow = new Limits(List.of(pool), List.of(), List.of(), Grants.NONE, "");
     private final Limits wide = Limits.NONE;
     private int requests;
 
@@ -183,17 +185,16 @@ class KeySequencesTest {
         new Repairs(run, cluster).restore(backup);
         assertThat(newcomer().refusal()).isEqualTo(Reason.SEGMENT_RECOVERING);
 
-        sendTables(new Limits(List.of(other), List.of(), List.of()), 4, ann.allocation());
+        sendTables(new Limits(List.of(other), List.of(), List.of(), Grants.NONE, ""), 4, ann.allocation());
 
         assertThat(newcomer().address()).isEqualTo(ann.address());
     }
 
     private void grow() {
-        Requests.NewPool wider =
-                new Requests.NewPool(pool, "10.0.0.0/29", 0, "", List.of(), List.of(), "", 0, Map.of());
+        Requests.NewPool wider = NewPools.of(pool, "10.0.0.0/29", 0, "", List.of(), List.of(), "", 0, Map.of());
         SimulatedNode node = cluster.nodes().get(0);
-        cluster.await(
-                node.pools.update(new Requests.PoolChange(wider, Set.of("cidr")), Idempotency.NONE, node.context()));
+        cluster.await(node.pools.update(
+                new Requests.PoolChange(wider, Set.of("cidr"), false, null), Idempotency.NONE, node.context()));
     }
 
     private void restore() {

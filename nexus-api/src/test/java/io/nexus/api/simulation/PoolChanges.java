@@ -1,6 +1,7 @@
 package io.nexus.api.simulation;
 
 import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.NewPools;
 import io.nexus.api.service.Requests;
 import io.nexus.api.v1.RepairPoolRequest;
 import io.nexus.statemachine.model.PoolEntry;
@@ -114,7 +115,7 @@ final class PoolChanges implements ApiObserver {
     private void update(PoolEntry pool, String field, String cidr, List<String> exclusions) {
         String id = pool.spec().id();
         Requests.PoolChange change = new Requests.PoolChange(
-                new Requests.NewPool(id, cidr, 0, "", exclusions, List.of(), "", 0, Map.of()), Set.of(field));
+                NewPools.of(id, cidr, 0, "", exclusions, List.of(), "", 0, Map.of()), Set.of(field), false, null);
         operator.change(id + " gets the " + field + " " + (cidr.isEmpty() ? exclusions : cidr), node -> {
             if (repairedMillis != 0 && !cidr.isEmpty()) {
                 run.trace()

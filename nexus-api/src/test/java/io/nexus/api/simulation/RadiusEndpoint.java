@@ -3,6 +3,7 @@ package io.nexus.api.simulation;
 import io.nexus.api.config.InterimInterval;
 import io.nexus.api.config.NetmaskMeaning;
 import io.nexus.api.config.RadiusClient;
+import io.nexus.api.config.RadiusClients;
 import io.nexus.api.config.Reauthenticates;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
@@ -90,7 +91,8 @@ final class RadiusEndpoint {
                         node.access,
                         Duration.ofHours(1),
                         new Meters(MetricNames.base()),
-                        name))
+                        name,
+                        () -> new RadiusClients(List.of())))
                 : null;
     }
 

@@ -72,7 +72,7 @@ final class Repairs {
         for (PoolEntry pool : cluster.pools()) {
             byte[] row = backup.get(pool.segment()).rows().get(RowKeys.counters(pool.instance()));
             // The backup may have been taken just before the segment opened a new pool.
-            CountersRow counters = row == null ? new CountersRow(0, 0, 0, 0, 0, 0, 0, 0) : CountersRow.decode(row);
+            CountersRow counters = row == null ? new CountersRow(0, 0, 0, 0, 0, 0, 0, 0, 0) : CountersRow.decode(row);
             PoolEntry placed = placing.apply(pool);
             cluster.commit(
                     pool.segment(),

@@ -1,6 +1,7 @@
 package io.nexus.api.simulation;
 
 import io.nexus.statemachine.model.Credential.Limits;
+import io.nexus.statemachine.model.Grants;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -54,13 +55,13 @@ final class ScopeChanges {
         }
         List<Limits> keys = new ArrayList<>(List.of(ofPools(targets), Limits.NONE));
         if (usesIsp) {
-            keys.add(new Limits(List.of(), List.of(), List.of(Operator.ISP)));
+            keys.add(new Limits(List.of(), List.of(), List.of(Operator.ISP), Grants.NONE, ""));
         }
         return keys;
     }
 
     private static Limits ofPools(List<String> ids) {
-        return new Limits(ids, List.of(), List.of());
+        return new Limits(ids, List.of(), List.of(), Grants.NONE, "");
     }
 
     private boolean isNarrow(ApiBng bng) {

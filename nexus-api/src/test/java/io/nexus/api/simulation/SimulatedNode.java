@@ -3,6 +3,7 @@ package io.nexus.api.simulation;
 import io.nexus.api.access.AccessControl;
 import io.nexus.api.access.TestAccess;
 import io.nexus.api.cluster.SteadyCluster;
+import io.nexus.api.cluster.ring.ReplicationFactor;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.local.LocalDirectory;
 import io.nexus.api.local.LocalRouter;
@@ -15,6 +16,7 @@ import io.nexus.api.raft.RaftGroupView.Condition;
 import io.nexus.api.raft.RaftGroupView.GroupState;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.access.CallContextFactories;
 import io.nexus.api.service.access.CallContextFactory;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.allocation.AllocationService;
@@ -118,14 +120,14 @@ final class SimulatedNode {
         ids = new CommandIds((number + 1L) << 48);
         contexts = newContexts();
         access = new TestAccess().control(directory, contexts, meters);
-        ReplicaFreshness ages = new ReplicaFreshness(replica, view, new RemoteLeaders(), lagging);
+        ReplicaFreshness ages = new ReplicaFreshness(replica, view, new RemoteLeaders(), lagging, Map.of());
         allocations = new AllocationService(
                 new PoolGroupReader(replica, Runnable::run), router, lagging, meters, poolId -> 0);
         lookups = new LookupService(lagging, LocalCluster.NODE, new Meters());
         pools = new PoolService(
                 router,
                 ages,
-                new SingleReplicaPools(view, 3),
+                new SingleReplicaPools(view, ReplicationFactor.fixed(3)),
                 lagging,
                 new BlockService(router, ages, InstantSource.system(), Runnable::run),
                 InstantSource.system());
@@ -139,7 +141,7 @@ final class SimulatedNode {
     }
 
     private CallContextFactory newContexts() {
-        return new CallContextFactory(
+        return CallContextFactories.of(
                 directory, new PoolResolver(directory, directory.catalogueDirectory(), router, ids, nanoClock), ids);
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.NewPools;
 import io.nexus.api.service.Requests;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.SessionEnd;
@@ -618,11 +619,12 @@ class SyncSequencesTest {
     }
 
     private void exclude(String poolId, String address) {
-        Requests.NewPool excluding =
-                new Requests.NewPool(poolId, "", 0, "", List.of(address), List.of(), "", 0, Map.of());
+        Requests.NewPool excluding = NewPools.of(poolId, "", 0, "", List.of(address), List.of(), "", 0, Map.of());
         SimulatedNode node = cluster.nodes().get(0);
         cluster.await(node.pools.update(
-                new Requests.PoolChange(excluding, Set.of("exclusions")), Idempotency.NONE, node.context()));
+                new Requests.PoolChange(excluding, Set.of("exclusions"), false, null),
+                Idempotency.NONE,
+                node.context()));
     }
 
     private ApiReply allocate(String gateway) {

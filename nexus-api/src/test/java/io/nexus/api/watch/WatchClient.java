@@ -35,7 +35,7 @@ final class WatchClient {
 
     /** @param snapshot as in the request */
     void open(WatchNode node, List<String> pools, List<String> subscribers, List<String> prefixes, boolean snapshot) {
-        open(node, new Watches.Request(pools, subscribers, prefixes, token(), snapshot));
+        open(node, new Watches.Request(pools, subscribers, prefixes, token(), snapshot, ""));
     }
 
     void open(WatchNode node, Watches.Request request) {

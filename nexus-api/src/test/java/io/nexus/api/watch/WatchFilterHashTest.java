@@ -16,7 +16,7 @@ class WatchFilterHashTest {
     @Test
     void hash_isThatOfTheRelease() {
         Watches.Request request = new Watches.Request(
-                List.of("homes"), List.of("alice"), List.of("/nexus/allocations/by-ip/10.0.0.7"), "", false);
+                List.of("homes"), List.of("alice"), List.of("/nexus/allocations/by-ip/10.0.0.7"), "", false, "");
 
         assertThat(WatchFilter.of(request, Set.of("subscribers")).hash()).isEqualTo(RELEASED_HASH);
     }
@@ -33,7 +33,7 @@ class WatchFilterHashTest {
         "/nexus/subscribers/alice/sessions, -1671046953"
     })
     void hashOfAPrefix_isThatOfTheRelease(String prefix, int hash) {
-        Watches.Request request = new Watches.Request(List.of(), List.of(), List.of(prefix), "", false);
+        Watches.Request request = new Watches.Request(List.of(), List.of(), List.of(prefix), "", false, "");
 
         assertThat(WatchFilter.of(request, Set.of("subscribers")).hash()).isEqualTo(hash);
     }

@@ -79,7 +79,7 @@ class WatchProperties {
     }
 
     private static Watches.Request request(List<String> pools, List<String> subscribers, List<String> prefixes) {
-        return new Watches.Request(pools, subscribers, prefixes, "", true);
+        return new Watches.Request(pools, subscribers, prefixes, "", true, "");
     }
 
     /** One cluster and its watchers. */
@@ -212,7 +212,7 @@ class WatchProperties {
             if (mistake == Mistake.FORGETS_ITS_TOKEN && !watcher.token().isEmpty()) {
                 watcher.open(
                         anyNode(),
-                        new Watches.Request(wanted.pools(), wanted.subscribers(), wanted.prefixes(), "", false));
+                        new Watches.Request(wanted.pools(), wanted.subscribers(), wanted.prefixes(), "", false, ""));
                 return;
             }
             boolean fresh = watcher.ended() || watcher.inSnapshot();

@@ -9,6 +9,7 @@ import io.nexus.statemachine.model.AddressConflict;
 import io.nexus.statemachine.model.AddressConflict.Party;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Credential.Limits;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.Prefix;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -18,7 +19,9 @@ final class WatchScopeTest {
     void reporterOfAnAddressConflict_isHiddenFromALimitedWatcher() {
         try (LocalCluster cluster = new LocalCluster()) {
             Scope scope = Scope.of(
-                    new Limits(List.of("homes"), List.of(), List.of()), cluster.directory, new CatalogueDirectory());
+                    new Limits(List.of("homes"), List.of(), List.of(), Grants.NONE, ""),
+                    cluster.directory,
+                    new CatalogueDirectory());
             Prefix address = AddressText.parseAddress("10.0.0.1").get();
             Party holder = new Party("ann", "bng-1", "1");
             Watched value = new Watched.Allocated(

@@ -90,7 +90,8 @@ class WatchSessionTest {
     }
 
     private WatchSession session(WatchNode node) {
-        WatchFilter filter = WatchFilter.of(new Watches.Request(List.of(), List.of(), List.of(), "", false), Set.of());
+        WatchFilter filter =
+                WatchFilter.of(new Watches.Request(List.of(), List.of(), List.of(), "", false, ""), Set.of());
         List<SegmentWatchCursor> tails = new ArrayList<>();
         for (int stream = 0; stream <= WatchNode.SEGMENTS; stream++) {
             DispatchCursor lane = new DispatchCursor(stream, node.hub.ring(stream));

@@ -160,7 +160,7 @@ class WatchesTest {
     @Test
     void subscriberThatIsAMac_isWatchedAsItIsKept() {
         String path = "/nexus/subscribers/AA:BB:CC:DD:EE:01/config";
-        Watches.Request request = new Watches.Request(List.of(), List.of(), List.of(path), "", true);
+        Watches.Request request = new Watches.Request(List.of(), List.of(), List.of(path), "", true, "");
         assertThat(WatchFilter.of(request, Set.of("subscribers")).pathsOf("subscribers"))
                 .containsExactly(List.of("aa:bb:cc:dd:ee:01", "config"));
     }
@@ -171,7 +171,7 @@ class WatchesTest {
         List<WatchSession> sessions = new ArrayList<>();
         for (int i = 0; i < 1_000; i++) {
             WatchFilter filter =
-                    WatchFilter.of(new Watches.Request(List.of(), List.of("s" + i), List.of(), "", true), Set.of());
+                    WatchFilter.of(new Watches.Request(List.of(), List.of("s" + i), List.of(), "", true, ""), Set.of());
             WatchSession session =
                     new WatchSession(new WatchSession.Setup(filter, true, "grpc", 0), null, null, List.of(), List.of());
             sessions.add(session);

@@ -55,7 +55,7 @@ final class BackupSegment {
 
         /** Returns the summary of a pool that is in the catalogue but not yet in its segment. */
         static PoolSummary empty(PoolEntry entry, Manifest manifest) {
-            return new PoolSummary(new PoolRow(entry, false), manifest);
+            return new PoolSummary(new PoolRow(entry, false, 0), manifest);
         }
 
         /** Returns the latest pool definition that the segment had applied. */

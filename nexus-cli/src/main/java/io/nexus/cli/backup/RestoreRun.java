@@ -70,11 +70,7 @@ public final class RestoreRun {
      * @param lostRecords whether to restore only the records, even if this backup was restored before
      * @param waitSeconds how long each restored pool learns at least, even if RADIUS does not use it
      */
-    public record Options(@Nullable String pool, boolean merge, boolean lostRecords, long waitSeconds) {
-        public Options(@Nullable String pool, boolean merge, boolean lostRecords) {
-            this(pool, merge, lostRecords, 0);
-        }
-    }
+    public record Options(@Nullable String pool, boolean merge, boolean lostRecords, long waitSeconds) {}
 
     /**
      * The outcome of a restore.

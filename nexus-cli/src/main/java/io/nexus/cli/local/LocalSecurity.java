@@ -49,7 +49,7 @@ public final class LocalSecurity {
         try {
             new ClusterDirectory(absolute)
                     .addNodes(new ClusterDirectory.Request(
-                            nodes, sharedHosts, CertificateStore.DEFAULT_DAYS, null, null));
+                            nodes, sharedHosts, CertificateStore.DEFAULT_DAYS, null, null, null, List.of()));
             Profile written = Profile.read(profileFile(absolute));
             Profile profile = new Profile(servers, written.tlsCa(), written.tlsCrl(), null, null, written.apiKey());
             profile.write(profileFile(absolute));

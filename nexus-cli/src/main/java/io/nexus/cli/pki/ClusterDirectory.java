@@ -43,17 +43,7 @@ public final class ClusterDirectory {
             @Nullable Integer segments,
             @Nullable Path dataParent,
             @Nullable RadiusFiles radius,
-            List<NodeSpec> radiusAddresses) {
-        /** Describes nodes without RADIUS options. */
-        public Request(
-                List<NodeSpec> nodes,
-                List<String> sharedHosts,
-                int days,
-                @Nullable Integer segments,
-                @Nullable Path dataParent) {
-            this(nodes, sharedHosts, days, segments, dataParent, null, List.of());
-        }
-    }
+            List<NodeSpec> radiusAddresses) {}
 
     /** A node whose files were written. */
     public record AddedNode(

@@ -33,7 +33,7 @@ final class RadiusAddresses {
     }
 
     static RadiusConfig endpoint(HostPort auth, Path clientsFile) {
-        return new RadiusConfig(auth, new HostPort(auth.host(), auth.port() + 1), clientsFile);
+        return new RadiusConfig(auth, new HostPort(auth.host(), auth.port() + 1), clientsFile, "");
     }
 
     /**

@@ -175,7 +175,7 @@ public final class RadiusFiles {
             writeTo(scratch);
             for (RadiusConfig endpoint : endpoints) {
                 check(
-                        new RadiusConfig(endpoint.authAddr(), endpoint.acctAddr(), scratch.resolve(clientsFile)),
+                        new RadiusConfig(endpoint.authAddr(), endpoint.acctAddr(), scratch.resolve(clientsFile), ""),
                         scratch);
             }
         } finally {

@@ -60,25 +60,25 @@ class BackupRestoreTest {
         try (OneNodeCluster target = new OneNodeCluster(dir.resolve("target"))) {
             BackupChain chain = BackupChain.open(later);
             chain.verify();
-            RestoreRun.Result result = restore(target, chain, new RestoreRun.Options(null, false, false));
+            RestoreRun.Result result = restore(target, chain, new RestoreRun.Options(null, false, false, 0));
             assertThat(conflicts).isEmpty();
             assertThat(result.pools()).isEqualTo(3);
             assertThat(result.records()).isEqualTo(3);
             assertThat(target.answers()).isEqualTo(before);
 
-            assertThatThrownBy(() -> restore(target, chain, new RestoreRun.Options(null, false, false)))
+            assertThatThrownBy(() -> restore(target, chain, new RestoreRun.Options(null, false, false, 0)))
                     .isInstanceOf(BackupException.class)
                     .hasMessageContaining("empty cluster");
-            RestoreRun.Result again = restore(target, chain, new RestoreRun.Options(null, true, false));
+            RestoreRun.Result again = restore(target, chain, new RestoreRun.Options(null, true, false, 0));
             assertThat(conflicts).isEmpty();
             assertThat(again.records()).isZero();
-            RestoreRun.Options lost = new RestoreRun.Options(null, true, true);
+            RestoreRun.Options lost = new RestoreRun.Options(null, true, true, 0);
             assertThat(restore(target, chain, lost).records()).isEqualTo(3);
             assertThat(target.answers()).as("restored twice").isEqualTo(before);
 
             assertThat(target.allocate("homes", "held", 0)).as("who comes back").isEqualTo(source(before, "held"));
             target.isp("acme", "other.example", "all");
-            restore(target, chain, new RestoreRun.Options(null, true, false));
+            restore(target, chain, new RestoreRun.Options(null, true, false, 0));
             assertThat(conflicts)
                     .singleElement()
                     .satisfies(conflict -> assertThat(conflict.getWhat()).isEqualTo("isp acme"));
@@ -107,14 +107,14 @@ class BackupRestoreTest {
             node.release("homes", "left");
 
             BackupChain chain = BackupChain.open(full);
-            RestoreRun.Result result = restore(node, chain, new RestoreRun.Options("homes", true, false));
+            RestoreRun.Result result = restore(node, chain, new RestoreRun.Options("homes", true, false, 0));
             assertThat(result.rows()).isEqualTo(1);
             assertThat(conflicts)
                     .extracting(RestoreConflict::getWhat, RestoreConflict::getSubscriberId, RestoreConflict::getWhy)
                     .containsExactlyInAnyOrder(
                             tuple(first + "/32", "first", "the address is now held by thief"),
                             tuple(left + "/32", "left", "the allocation has ended since the backup"));
-            assertThatThrownBy(() -> restore(node, chain, new RestoreRun.Options("nowhere", true, false)))
+            assertThatThrownBy(() -> restore(node, chain, new RestoreRun.Options("nowhere", true, false, 0)))
                     .hasMessageContaining("no pool nowhere");
         }
     }
@@ -134,7 +134,7 @@ class BackupRestoreTest {
             node.client.deletePool("homes").join();
 
             RestoreRun.Result result =
-                    restore(node, BackupChain.open(full), new RestoreRun.Options("homes", false, false));
+                    restore(node, BackupChain.open(full), new RestoreRun.Options("homes", false, false, 0));
             assertThat(conflicts).isEmpty();
             assertThat(node.allocate("homes", "first", 0)).isEqualTo(first);
             assertThat(node.whoHad(first).getTenuresList())
@@ -164,7 +164,8 @@ class BackupRestoreTest {
             node.client.deletePool("homes").join();
             node.pool("flats", "100.64.0.0/28");
 
-            RestoreRun.Result result = restore(node, BackupChain.open(full), new RestoreRun.Options(null, true, false));
+            RestoreRun.Result result =
+                    restore(node, BackupChain.open(full), new RestoreRun.Options(null, true, false, 0));
             assertThat(result.pools()).isEqualTo(2);
             assertThat(conflicts)
                     .extracting(RestoreConflict::getWhat)
@@ -189,7 +190,8 @@ class BackupRestoreTest {
                     .deleteIsp(DeleteIspRequest.newBuilder().setId("acme").build())
                     .join();
             node.client.catalogue().deleteGroup("all").join();
-            RestoreRun.Result result = restore(node, BackupChain.open(full), new RestoreRun.Options(null, true, true));
+            RestoreRun.Result result =
+                    restore(node, BackupChain.open(full), new RestoreRun.Options(null, true, true, 0));
             assertThat(result.records()).isEqualTo(3);
             assertThat(conflicts).isEmpty();
             assertThat(node.client.catalogue().listGroups().join().getGroupsList())
@@ -221,7 +223,7 @@ class BackupRestoreTest {
         }
         try (OneNodeCluster target = new OneNodeCluster(dir.resolve("target"))) {
             target.pool(lines.setPrefixLength(56));
-            restore(target, BackupChain.open(full), new RestoreRun.Options(null, true, false));
+            restore(target, BackupChain.open(full), new RestoreRun.Options(null, true, false, 0));
             assertThat(conflicts)
                     .extracting(RestoreConflict::getSubscriberId, RestoreConflict::getWhy)
                     .containsExactly(

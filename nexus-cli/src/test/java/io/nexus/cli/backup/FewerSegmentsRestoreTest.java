@@ -58,7 +58,7 @@ final class FewerSegmentsRestoreTest {
         try (OneNodeCluster target = new OneNodeCluster(dir.resolve("target"))) {
             assertThat(segments(target)).isEqualTo(3);
             List<RestoreConflict> conflicts = new ArrayList<>();
-            RestoreRun.Options everything = new RestoreRun.Options(null, false, false);
+            RestoreRun.Options everything = new RestoreRun.Options(null, false, false, 0);
             new RestoreRun(target.stub, BackupChain.open(backup), everything, (rows, all, what) -> {}, conflicts::add)
                     .run();
 

@@ -46,7 +46,7 @@ final class LowerLevelRestoreTest {
         new RestoreRun(
                         node.stub.withInterceptors(new ReportedLevel(clusterLevel)),
                         BackupChain.open(backup),
-                        new RestoreRun.Options(null, true, false),
+                        new RestoreRun.Options(null, true, false, 0),
                         (rows, all, what) -> {},
                         conflict -> {})
                 .run();

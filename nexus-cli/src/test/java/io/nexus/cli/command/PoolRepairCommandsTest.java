@@ -98,7 +98,7 @@ class PoolRepairCommandsTest {
                 new RestoreRun(
                                 BackupServiceGrpc.newBlockingStub(channel),
                                 BackupChain.open(backup),
-                                new RestoreRun.Options(null, false, false),
+                                new RestoreRun.Options(null, false, false, 0),
                                 (done, all, step) -> answerByStep.put(step, login(target, "bob@a.example", "")),
                                 conflict -> {})
                         .run();

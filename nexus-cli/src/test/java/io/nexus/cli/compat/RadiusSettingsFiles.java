@@ -137,7 +137,7 @@ record RadiusSettingsFiles(Path directory) {
                 .add("source_addr: [" + config.sourceAddr() + "]");
         for (Path file : List.of(config.clientsFile(), directory.resolve(EVERY_KEY_FILE))) {
             RadiusClients clients = RadiusClientsFile.read(
-                    new RadiusConfig(config.authAddr(), config.acctAddr(), file), AttributeDictionary.names());
+                    new RadiusConfig(config.authAddr(), config.acctAddr(), file, ""), AttributeDictionary.names());
             for (RadiusClient client : clients.all()) {
                 addEntry(surface, file.getFileName() + " " + client.name(), client);
             }

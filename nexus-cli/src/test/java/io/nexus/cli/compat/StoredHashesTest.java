@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.directory.StorePoolDirectory;
 import io.nexus.statemachine.model.Credential;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.rows.SyncRow;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,10 +26,17 @@ class StoredHashesTest {
 
             assertThat(List.of(
                             tenant(pools, Credential.Limits.NONE),
-                            tenant(pools, new Credential.Limits(List.of("homes"), List.of(), List.of())),
                             tenant(
                                     pools,
-                                    new Credential.Limits(List.of("shops", "homes"), List.of("lab"), List.of("acme")))))
+                                    new Credential.Limits(List.of("homes"), List.of(), List.of(), Grants.NONE, "")),
+                            tenant(
+                                    pools,
+                                    new Credential.Limits(
+                                            List.of("shops", "homes"),
+                                            List.of("lab"),
+                                            List.of("acme"),
+                                            Grants.NONE,
+                                            ""))))
                     .containsExactly(0L, 2833451253613759049L, 1700317764928391431L);
             assertThat(List.of(storedProcess(node, "5f0c9e1b"), storedProcess(node, "Zürich-1")))
                     .containsExactly(5269663896502617719L, 5375572710485843170L);

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringReader;
 import java.io.StringWriter;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,7 +81,9 @@ final class CsvIdentifiersTest {
 
     private static Allocation imported(String text) throws IOException {
         ImportFile file = ImportFiles.read(
-                new ImportFile.Settings(Map.of(), "p", false, false, null, null, ""), Map.of("p", POOL), text);
+                new ImportFile.Settings(Map.of(), "p", false, false, null, null, "", List.of(), false),
+                Map.of("p", POOL),
+                text);
         assertThat(file.problems()).isEmpty();
         return file.rows().get(0).allocation();
     }

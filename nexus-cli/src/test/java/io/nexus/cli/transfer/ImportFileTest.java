@@ -76,7 +76,7 @@ class ImportFileTest {
 
     private static ImportFile read(String text, Map<String, PoolSpec> known, String... columns) throws IOException {
         Map<String, String> named = columns.length == 0 ? Map.of() : Map.of(columns[0], columns[1]);
-        return read(text, known, new ImportFile.Settings(named, "v4", true, false, null, null, ""));
+        return read(text, known, new ImportFile.Settings(named, "v4", true, false, null, null, "", List.of(), false));
     }
 
     private static ImportFile read(String text, Map<String, PoolSpec> known, ImportFile.Settings settings)
@@ -178,8 +178,10 @@ class ImportFileTest {
     })
     void radippool_isReadInTheZoneThatIsNamed_andNoLeaseEndsEarly(
             ZoneId zone, Instant walter, Instant jane, Instant night) throws IOException {
-        ImportFile file =
-                read(RADIPPOOL, Map.of("v4", V4), new ImportFile.Settings(Map.of(), "", true, false, zone, null, ""));
+        ImportFile file = read(
+                RADIPPOOL,
+                Map.of("v4", V4),
+                new ImportFile.Settings(Map.of(), "", true, false, zone, null, "", List.of(), false));
 
         assertThat(file.problems()).isEmpty();
         assertThat(withoutHolder(file)).isEqualTo(2);

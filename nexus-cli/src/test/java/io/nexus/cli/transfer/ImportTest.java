@@ -113,7 +113,7 @@ class ImportTest {
         Instant start = Instant.now();
         long end = start.getEpochSecond() + 600;
         ImportFile file = ImportFiles.read(
-                new ImportFile.Settings(Map.of(), "leased", false, false, null, null, ""),
+                new ImportFile.Settings(Map.of(), "leased", false, false, null, null, "", List.of(), false),
                 Map.of("leased", pool("leased", "10.3.0.0/28")),
                 "ip,subscriber_id,expires_at\n10.3.0.4,first," + end + "\n10.3.0.5,second," + end);
         AtomicLong rows = new AtomicLong();
@@ -159,7 +159,7 @@ class ImportTest {
         assertThat(allocated("many")).isZero();
 
         ImportFile begun = ImportFiles.read(
-                new ImportFile.Settings(Map.of(), "many", false, false, null, null, ""),
+                new ImportFile.Settings(Map.of(), "many", false, false, null, null, "", List.of(), false),
                 Map.of("many", pool("many", "10.4.0.0/24")),
                 rows);
         assertThatThrownBy(() -> new ImportRun(
@@ -201,7 +201,7 @@ class ImportTest {
         create(pool("shrank", "10.1.0.0/25"));
         PoolSpec before = pool("shrank", "10.1.0.0/24"); // as the import saw it
         ImportFile file = ImportFiles.read(
-                new ImportFile.Settings(Map.of(), "shrank", false, true, null, null, ""),
+                new ImportFile.Settings(Map.of(), "shrank", false, true, null, null, "", List.of(), false),
                 Map.of("shrank", before),
                 "ip,subscriber_id\n10.1.0.200,late\n10.1.0.5,vip\n");
         assertThat(file.problems()).isEmpty();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.transfer.validation.ImportFile;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -12,7 +13,9 @@ import org.junit.jupiter.api.Test;
 class RangeImportTest {
     private static ImportFile read(String text) throws IOException {
         ImportFile file = ImportFiles.read(
-                new ImportFile.Settings(Map.of(), "", true, false, null, null, ""), Map.of(), text.replace('\'', '"'));
+                new ImportFile.Settings(Map.of(), "", true, false, null, null, "", List.of(), false),
+                Map.of(),
+                text.replace('\'', '"'));
         return file;
     }
 

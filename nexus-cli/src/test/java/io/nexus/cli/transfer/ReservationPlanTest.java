@@ -45,8 +45,8 @@ class ReservationPlanTest {
     }
 
     private static ImportFile read(String text) throws IOException {
-        ImportFile file =
-                ImportFiles.read(new ImportFile.Settings(Map.of(), "p", false, true, null, null, ""), POOLS, text);
+        ImportFile file = ImportFiles.read(
+                new ImportFile.Settings(Map.of(), "p", false, true, null, null, "", List.of(), false), POOLS, text);
         return file;
     }
 

@@ -31,7 +31,7 @@ final class BngReleaseCodec {
         int instance = reader.vint31();
         String bngId = reader.string();
         if (type == EVERYTHING) {
-            return new ReleaseGateway(instance, bngId);
+            return new ReleaseGateway(instance, bngId, 0, ReleaseGateway.UNDIVIDED);
         }
         long idleSince = reader.vint();
         if (type == IDLE_LEGACY) {

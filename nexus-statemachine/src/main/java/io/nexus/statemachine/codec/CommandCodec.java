@@ -299,7 +299,7 @@ public final class CommandCodec {
             case FINISH_RELEASE -> new FinishRelease(reader.vint31());
             case TICK -> new Tick();
             case FOUND_CLUSTER -> new FoundCluster(PlanCodec.read(reader));
-            case CREATE_POOL -> new CreatePool(PoolEntryCodec.readSpec(reader));
+            case CREATE_POOL -> new CreatePool(PoolEntryCodec.readSpec(reader), List.of());
             case CREATE_POOL_ON -> readCreateOn(reader);
             case FIND_POOL -> new FindPool(reader.string());
             case UPDATE_POOL -> new UpdatePool(reader.vint31(), reader.vint31(), PoolEntryCodec.readSpec(reader));

@@ -4,6 +4,7 @@ import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.Claims;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.LeaseUsage.Binding;
 import io.nexus.statemachine.model.SentNames;
@@ -84,7 +85,7 @@ public final class LeaseUsageCodec {
         for (int i = 0; i < count; i++) {
             sessions.add(readSession(reader, i == 0 ? null : sessions.get(i - 1).bng()));
         }
-        return new LeaseUsage(binding, sessions, inferredAt, IMPORT_STATES[flags >> IMPORT_STATE_SHIFT]);
+        return new LeaseUsage(binding, sessions, inferredAt, IMPORT_STATES[flags >> IMPORT_STATE_SHIFT], Claims.NONE);
     }
 
     /** Reads a usage only as far as the line of its binding. Returns null if it has no binding. */

@@ -60,8 +60,8 @@ final class ReleaseCodec {
         Identity holder = IdentityCodec.read(reader);
         Prefix prefix = CommandCodec.readOptional(reader);
         return switch (type) {
-            case RELEASE -> new Release(instance, holder, prefix);
-            case RELEASE_GENERATION -> new Release(instance, holder, prefix, CommandCodec.readGeneration(reader));
+            case RELEASE -> new Release(instance, holder, prefix, 0, "");
+            case RELEASE_GENERATION -> new Release(instance, holder, prefix, CommandCodec.readGeneration(reader), "");
             case RELEASE_AT_BNG -> new Release(instance, holder, prefix, reader.vint31(), readBngId(reader));
             case RELEASE_UNUSED ->
                 new ReleaseUnused(

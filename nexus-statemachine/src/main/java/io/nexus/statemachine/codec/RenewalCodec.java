@@ -45,13 +45,14 @@ final class RenewalCodec {
 
     static Command read(int type, ByteReader reader) {
         return switch (type) {
-            case RENEW -> new Renew(reader.vint31(), IdentityCodec.read(reader), reader.vint());
+            case RENEW -> new Renew(reader.vint31(), IdentityCodec.read(reader), reader.vint(), 0, Attachment.NONE);
             case RENEW_GENERATION ->
                 new Renew(
                         reader.vint31(),
                         IdentityCodec.read(reader),
                         reader.vint(),
-                        CommandCodec.readGeneration(reader));
+                        CommandCodec.readGeneration(reader),
+                        Attachment.NONE);
             case RENEW_ATTACHED ->
                 new Renew(
                         reader.vint31(),

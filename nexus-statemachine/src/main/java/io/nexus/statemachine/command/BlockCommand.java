@@ -19,11 +19,7 @@ public sealed interface BlockCommand extends Command.Extension {
      * @param pauses the binding comes from a copy that may be outdated. A new binding then pauses the pool's blocks for an
      *     hour, as a restore does, and an earlier pause does not prevent it.
      */
-    record BindBlock(int instance, Prefix prefix, String gateway, boolean pauses) implements BlockCommand {
-        public BindBlock(int instance, Prefix prefix, String gateway) {
-            this(instance, prefix, gateway, false);
-        }
-    }
+    record BindBlock(int instance, Prefix prefix, String gateway, boolean pauses) implements BlockCommand {}
 
     /**
      * Releases up to {@link #BLOCKS_MAX} bound blocks, lowest first. The outcome counts them. A command that names neither a

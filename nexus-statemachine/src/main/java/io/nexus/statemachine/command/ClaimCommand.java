@@ -50,16 +50,8 @@ public sealed interface ClaimCommand extends Command.Extension {
             this(step, hasBindingGeneration, token, caller, false);
         }
 
-        public Call(Command step) {
-            this(step, Caller.PLAIN);
-        }
-
         public Call(Command step, Caller caller) {
             this(step, false, null, caller);
-        }
-
-        public Call(Command step, boolean hasBindingGeneration, @Nullable Token token) {
-            this(step, hasBindingGeneration, token, Caller.PLAIN);
         }
 
         /** Wraps a release or decline that {@linkplain #needsOwnToken needs its own token}. */
@@ -90,7 +82,7 @@ public sealed interface ClaimCommand extends Command.Extension {
      * @param key needs feature level 5 unless it is UNSTATED
      */
     record Caller(long tenant, boolean synchronizes, int featureLevel, Key key) {
-        public static final Caller PLAIN = new Caller(0, false);
+        public static final Caller PLAIN = new Caller(0, false, FeatureLevel.LEVEL_4);
 
         /** What the credential shows besides its scope. The order is part of the durable format. */
         public enum Key {
@@ -112,11 +104,6 @@ public sealed interface ClaimCommand extends Command.Extension {
 
         public Caller(long tenant, boolean synchronizes, int featureLevel) {
             this(tenant, synchronizes, featureLevel, Key.UNSTATED);
-        }
-
-        /** Creates a caller of feature level 4. */
-        public Caller(long tenant, boolean synchronizes) {
-            this(tenant, synchronizes, FeatureLevel.LEVEL_4);
         }
 
         /** Returns the sender of a release that has no gateway id, if its credential has the role {@code bng}. */

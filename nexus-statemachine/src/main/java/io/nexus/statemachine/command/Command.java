@@ -76,16 +76,6 @@ public sealed interface Command {
             long ttlSeconds,
             Attachment attachment)
             implements Command {
-        /** Creates the command without an attachment. */
-        public Allocate(
-                int instance,
-                Identity owner,
-                byte[] mac,
-                @Nullable Prefix requested,
-                @Nullable AllocType type,
-                long ttlSeconds) {
-            this(instance, owner, mac, requested, type, ttlSeconds, Attachment.NONE);
-        }
 
         /** Returns the same as {@link #owner()}. */
         public Identity holder() {
@@ -138,10 +128,6 @@ public sealed interface Command {
             long ttlSeconds,
             Attachment attachment)
             implements Command {
-        public Confirm(
-                int instance, Identity owner, @Nullable Prefix prefix, @Nullable AllocType type, long ttlSeconds) {
-            this(instance, owner, prefix, type, ttlSeconds, Attachment.NONE);
-        }
 
         /** Returns the same as {@link #owner()}. */
         public Identity holder() {
@@ -159,9 +145,6 @@ public sealed interface Command {
      */
     record Decline(int instance, Identity owner, @Nullable Prefix prefix, int generation, String gateway)
             implements Command {
-        public Decline(int instance, Identity owner, @Nullable Prefix prefix) {
-            this(instance, owner, prefix, 0, "");
-        }
 
         /** Returns the same as {@link #owner()}. */
         public Identity holder() {
@@ -178,13 +161,6 @@ public sealed interface Command {
      */
     record Renew(int instance, Identity owner, long ttlSeconds, int generation, Attachment attachment)
             implements Command {
-        public Renew(int instance, Identity owner, long ttlSeconds, int generation) {
-            this(instance, owner, ttlSeconds, generation, Attachment.NONE);
-        }
-
-        public Renew(int instance, Identity owner, long ttlSeconds) {
-            this(instance, owner, ttlSeconds, 0);
-        }
 
         /** Returns the same as {@link #owner()}. */
         public Identity holder() {
@@ -202,13 +178,6 @@ public sealed interface Command {
      */
     record Release(int instance, Identity owner, @Nullable Prefix prefix, int generation, String gateway)
             implements Command {
-        public Release(int instance, Identity owner, @Nullable Prefix prefix, int generation) {
-            this(instance, owner, prefix, generation, "");
-        }
-
-        public Release(int instance, Identity owner, @Nullable Prefix prefix) {
-            this(instance, owner, prefix, 0);
-        }
 
         /** Returns the same as {@link #owner()}. */
         public Identity holder() {
@@ -236,19 +205,6 @@ public sealed interface Command {
             if (idleSinceMillis == 0 && fromUnit != UNDIVIDED) {
                 throw new IllegalArgumentException("A release of all allocations cannot start at unit " + fromUnit);
             }
-        }
-
-        /** Creates a command that releases all allocations of the BNG. */
-        public ReleaseGateway(int instance, String gateway) {
-            this(instance, gateway, 0, UNDIVIDED);
-        }
-
-        /**
-         * Creates the undivided form that older logs contain. It ends idle leases until the batch is full, and the
-         * caller repeats it until it returns a count of 0.
-         */
-        public ReleaseGateway(int instance, String gateway, long idleSinceMillis) {
-            this(instance, gateway, idleSinceMillis, UNDIVIDED);
         }
 
         public boolean isOfEverything() {
@@ -339,10 +295,6 @@ public sealed interface Command {
     record CreatePool(PoolSpec spec, List<String> nodes) implements Command {
         public CreatePool {
             nodes = List.copyOf(nodes);
-        }
-
-        public CreatePool(PoolSpec spec) {
-            this(spec, List.of());
         }
 
         @Override

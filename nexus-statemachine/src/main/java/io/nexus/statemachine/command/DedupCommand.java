@@ -53,9 +53,6 @@ public sealed interface DedupCommand extends Command.Extension {
      * @param callerAgeMillis the age that the caller stated, which orders its attempts; 0 if none, or below feature level 3
      */
     record Retry(Command command, long ageMillis, long callerAgeMillis) implements DedupCommand {
-        public Retry(Command command, long ageMillis) {
-            this(command, ageMillis, 0);
-        }
 
         public Retry {
             if (command instanceof Retry || ageMillis < 0 || callerAgeMillis < 0) {
@@ -67,7 +64,7 @@ public sealed interface DedupCommand extends Command.Extension {
         public static Retry of(Command command, long ageMillis) {
             return command instanceof Retry retry
                     ? new Retry(retry.command, retry.ageMillis + ageMillis, retry.callerAgeMillis)
-                    : new Retry(command, ageMillis);
+                    : new Retry(command, ageMillis, 0);
         }
 
         /** True if a duplicate of the command is harmless only while the engine remembers its id. */

@@ -31,9 +31,6 @@ public sealed interface ExpiryCommand extends Command.Extension {
             Bng bng,
             Heartbeat heartbeat,
             @Nullable String path) implements ExpiryCommand {
-        public RelayHeartbeat(int instance, Bng bng, Heartbeat heartbeat) {
-            this(instance, bng, heartbeat, null);
-        }
 
         @Override
         public int requiredFeatureLevel() {

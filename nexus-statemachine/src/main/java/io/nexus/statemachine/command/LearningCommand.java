@@ -25,10 +25,6 @@ public sealed interface LearningCommand extends Command.Extension {
      */
     record Begin(int instance, long loss, long waitMillis, int earlierLosses, long lostSinceMillis)
             implements LearningCommand {
-        /** Creates the command for a loss whose start is unknown. */
-        public Begin(int instance, long loss, long waitMillis, int earlierLosses) {
-            this(instance, loss, waitMillis, earlierLosses, 0);
-        }
 
         public Begin {
             lostSinceMillis = Math.max(0, lostSinceMillis);

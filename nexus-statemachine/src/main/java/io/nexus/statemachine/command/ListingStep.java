@@ -33,19 +33,6 @@ public record ListingStep(
     public static final int PERIOD_SECONDS_MIN = 10;
     public static final int PERIOD_SECONDS_MAX = 86_400;
 
-    /** Creates a step that opts no BNG in. */
-    public ListingStep(
-            Action action,
-            int instance,
-            String label,
-            Bng bng,
-            TableToken token,
-            long ageMillis,
-            long fromUnit,
-            List<Entry> entries) {
-        this(action, instance, label, bng, token, ageMillis, fromUnit, entries, 0);
-    }
-
     public ListingStep {
         entries = List.copyOf(entries);
         if (label.isEmpty()

@@ -97,10 +97,6 @@ public sealed interface Outcome {
             @Nullable Rejected refusal,
             @Nullable Heartbeat heartbeat)
             implements Outcome {
-        public Reported(
-                List<LeaseMatch> matches, List<AddressConflict> conflicts, boolean isLate, @Nullable Rejected refusal) {
-            this(matches, conflicts, isLate, refusal, null);
-        }
 
         public Reported {
             matches = List.copyOf(matches);

@@ -118,14 +118,6 @@ public sealed interface SessionCommand extends Command.Extension {
             long eventMillis,
             boolean isDoubtful)
             implements SessionCommand {
-        public EndBngSessions(
-                int instance, Bng bng, boolean isUnbound, long restartedAtMillis, long fromUnit, long eventMillis) {
-            this(instance, bng, isUnbound, restartedAtMillis, fromUnit, eventMillis, false);
-        }
-
-        public EndBngSessions(int instance, Bng bng, boolean isUnbound, long restartedAtMillis, long fromUnit) {
-            this(instance, bng, isUnbound, restartedAtMillis, fromUnit, 0);
-        }
 
         @Override
         public int requiredFeatureLevel() {

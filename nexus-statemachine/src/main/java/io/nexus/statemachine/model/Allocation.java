@@ -34,42 +34,6 @@ public record Allocation(
         long commandId,
         Stage stage,
         Attachment attachment) {
-    /** Creates an {@linkplain Stage#ACTIVE active} allocation without an attachment. */
-    public Allocation(
-            String poolId,
-            String space,
-            int instance,
-            long unit,
-            Prefix prefix,
-            Identity owner,
-            byte[] mac,
-            AllocType type,
-            long allocatedAtMillis,
-            long renewedAtMillis,
-            long expiresAtMillis,
-            int causalLength,
-            int incarnation,
-            long seq,
-            long commandId) {
-        this(
-                poolId,
-                space,
-                instance,
-                unit,
-                prefix,
-                owner,
-                mac,
-                type,
-                allocatedAtMillis,
-                renewedAtMillis,
-                expiresAtMillis,
-                causalLength,
-                incarnation,
-                seq,
-                commandId,
-                Stage.ACTIVE,
-                Attachment.NONE);
-    }
 
     /** Returns the same as {@link #owner()}. */
     public Identity holder() {

@@ -55,21 +55,12 @@ public record Credential(
      */
     public record Limits(List<String> pools, List<String> spaces, List<String> isps, Grants grants, String gateway) {
         /** No limit: the credential reaches the whole cluster. */
-        public static final Limits NONE = new Limits(List.of(), List.of(), List.of());
+        public static final Limits NONE = new Limits(List.of(), List.of(), List.of(), Grants.NONE, "");
 
         public Limits {
             pools = List.copyOf(pools);
             spaces = List.copyOf(spaces);
             isps = List.copyOf(isps);
-        }
-
-        public Limits(List<String> pools, List<String> spaces, List<String> isps, Grants grants) {
-            this(pools, spaces, isps, grants, "");
-        }
-
-        /** Creates limits without grants. */
-        public Limits(List<String> pools, List<String> spaces, List<String> isps) {
-            this(pools, spaces, isps, Grants.NONE);
         }
 
         public boolean isUnlimited() {

@@ -31,17 +31,6 @@ public record IspSpec(
         attributes = Collections.unmodifiableMap(new TreeMap<>(attributes)); // sorted for a deterministic encoding
     }
 
-    /** Creates a configuration with the default login policy. */
-    public IspSpec(
-            String id,
-            String name,
-            String realm,
-            List<String> pools,
-            List<Prefix> dns,
-            Map<String, String> attributes) {
-        this(id, name, realm, pools, dns, attributes, LoginPolicy.DEFAULT);
-    }
-
     /** The lowest {@link FeatureLevel} at which a node may store this configuration. */
     public int requiredFeatureLevel() {
         if (loginPolicy.takeOver()) {

@@ -15,10 +15,6 @@ public record LeaseMatch(
         boolean isFirstReport,
         boolean isInUse,
         boolean hasLoginAtBng) {
-    public LeaseMatch(
-            String subscriber, LeaseUsage.Binding binding, long login, boolean isFirstReport, boolean isInUse) {
-        this(subscriber, binding, login, isFirstReport, isInUse, false);
-    }
 
     public LeaseMatch {}
 }

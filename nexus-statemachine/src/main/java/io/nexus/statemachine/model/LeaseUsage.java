@@ -70,15 +70,7 @@ public record LeaseUsage(
     }
 
     public LeaseUsage(@Nullable Binding binding, List<AccountingSession> sessions, long inferredAtMillis) {
-        this(binding, sessions, inferredAtMillis, ImportState.UNTRACKED);
-    }
-
-    public LeaseUsage(
-            @Nullable Binding binding,
-            List<AccountingSession> sessions,
-            long inferredAtMillis,
-            ImportState importState) {
-        this(binding, sessions, inferredAtMillis, importState, Claims.NONE);
+        this(binding, sessions, inferredAtMillis, ImportState.UNTRACKED, Claims.NONE);
     }
 
     public LeaseUsage(@Nullable Binding binding, List<AccountingSession> sessions) {

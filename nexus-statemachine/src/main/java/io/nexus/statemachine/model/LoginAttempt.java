@@ -26,54 +26,6 @@ public record LoginAttempt(
         int featureLevel,
         boolean takesOver,
         List<String> renewedIds) {
-    /** Creates a login that renews no session. */
-    public LoginAttempt(
-            LeaseUsage.Binding binding,
-            Bng bng,
-            String sessionId,
-            long login,
-            long attempt,
-            long leaseSeconds,
-            boolean rejectsSecondLine,
-            int featureLevel,
-            boolean takesOver) {
-        this(
-                binding,
-                bng,
-                sessionId,
-                login,
-                attempt,
-                leaseSeconds,
-                rejectsSecondLine,
-                featureLevel,
-                takesOver,
-                List.of());
-    }
-
-    /** Creates a login without takeover. */
-    public LoginAttempt(
-            LeaseUsage.Binding binding,
-            Bng bng,
-            String sessionId,
-            long login,
-            long attempt,
-            long leaseSeconds,
-            boolean rejectsSecondLine,
-            int featureLevel) {
-        this(binding, bng, sessionId, login, attempt, leaseSeconds, rejectsSecondLine, featureLevel, false);
-    }
-
-    /** Creates a login of feature level 1. */
-    public LoginAttempt(
-            LeaseUsage.Binding binding,
-            Bng bng,
-            String sessionId,
-            long login,
-            long attempt,
-            long leaseSeconds,
-            boolean rejectsSecondLine) {
-        this(binding, bng, sessionId, login, attempt, leaseSeconds, rejectsSecondLine, FeatureLevel.LEVEL_1);
-    }
 
     public LoginAttempt {
         if (featureLevel < binding.line().requiredFeatureLevel() || featureLevel > SessionRuleLevel.NEWEST) {

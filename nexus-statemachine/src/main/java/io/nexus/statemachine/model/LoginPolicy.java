@@ -8,17 +8,12 @@ package io.nexus.statemachine.model;
  * @param takeOver a second line takes over the user's static address instead of being rejected; needs feature level 3
  */
 public record LoginPolicy(boolean rejectSecondLine, boolean admitPartial, boolean takeOver) {
-    public static final LoginPolicy DEFAULT = new LoginPolicy(false, false);
+    public static final LoginPolicy DEFAULT = new LoginPolicy(false, false, false);
 
     public LoginPolicy {
         if (rejectSecondLine && takeOver) {
             throw new IllegalArgumentException("A second line cannot both be rejected and take over");
         }
-    }
-
-    /** Creates a policy without takeover. */
-    public LoginPolicy(boolean rejectSecondLine, boolean admitPartial) {
-        this(rejectSecondLine, admitPartial, false);
     }
 
     /** The value of the API's {@code second_line} field. */

@@ -12,12 +12,7 @@ package io.nexus.statemachine.model;
 public record PoolEntry(PoolSpec spec, int instance, int segment, int revision, boolean returning) {
     /** Creates the entry of a new pool, at revision 0. */
     public PoolEntry(PoolSpec spec, int instance, int segment) {
-        this(spec, instance, segment, 0);
-    }
-
-    /** Creates the entry of a pool that was not restored from a backup. */
-    public PoolEntry(PoolSpec spec, int instance, int segment, int revision) {
-        this(spec, instance, segment, revision, false);
+        this(spec, instance, segment, 0, false);
     }
 
     /** Returns the entry after its pending shrink has completed. The revision stays the same. */

@@ -29,23 +29,9 @@ public record PoolOptions(
         onRequest = List.copyOf(onRequest);
     }
 
-    /** For a pool without another allocator. */
-    public PoolOptions(
-            @Nullable RadiusAttribute radiusAttribute,
-            boolean allAddresses,
-            @Nullable PoolRange range,
-            int blockLength) {
-        this(radiusAttribute, allAddresses, range, blockLength, null, List.of());
-    }
-
-    /** For a pool without blocks. */
-    public PoolOptions(@Nullable RadiusAttribute radiusAttribute, boolean allAddresses, @Nullable PoolRange range) {
-        this(radiusAttribute, allAddresses, range, 0);
-    }
-
     /** For a pool without blocks that owns its whole CIDR. */
     public PoolOptions(@Nullable RadiusAttribute radiusAttribute, boolean allAddresses) {
-        this(radiusAttribute, allAddresses, null);
+        this(radiusAttribute, allAddresses, null, 0, null, List.of());
     }
 
     PoolOptions withRange(@Nullable PoolRange newRange) {

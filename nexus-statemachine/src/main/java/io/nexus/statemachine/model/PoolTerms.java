@@ -29,54 +29,8 @@ public record PoolTerms(
         boolean draining,
         Thresholds thresholds) {
     /** A soft hold of one hour, no quarantine, declines for one day, offers for one minute, and 180 days of history. */
-    public static final PoolTerms DEFAULT =
-            new PoolTerms(AllocPolicy.ROTATE, HoldPolicy.SOFT, 3_600, 0, 86_400, 60, 0, 15_552_000, false);
-
-    /** Creates the policy of a pool that is not draining and has no thresholds. */
-    public PoolTerms(
-            AllocPolicy policy,
-            HoldPolicy holdPolicy,
-            long holdSeconds,
-            long quarantineSeconds,
-            long declineSeconds,
-            long offerSeconds,
-            int subscriberLimit,
-            long historySeconds) {
-        this(
-                policy,
-                holdPolicy,
-                holdSeconds,
-                quarantineSeconds,
-                declineSeconds,
-                offerSeconds,
-                subscriberLimit,
-                historySeconds,
-                false);
-    }
-
-    /** Creates a policy without utilization thresholds. */
-    public PoolTerms(
-            AllocPolicy policy,
-            HoldPolicy holdPolicy,
-            long holdSeconds,
-            long quarantineSeconds,
-            long declineSeconds,
-            long offerSeconds,
-            int subscriberLimit,
-            long historySeconds,
-            boolean draining) {
-        this(
-                policy,
-                holdPolicy,
-                holdSeconds,
-                quarantineSeconds,
-                declineSeconds,
-                offerSeconds,
-                subscriberLimit,
-                historySeconds,
-                draining,
-                Thresholds.NONE);
-    }
+    public static final PoolTerms DEFAULT = new PoolTerms(
+            AllocPolicy.ROTATE, HoldPolicy.SOFT, 3_600, 0, 86_400, 60, 0, 15_552_000, false, Thresholds.NONE);
 
     public PoolTerms {
         if (holdSeconds < 0 || quarantineSeconds < 0 || declineSeconds < 0 || offerSeconds < 1) {

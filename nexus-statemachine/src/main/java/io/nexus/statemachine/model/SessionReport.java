@@ -28,33 +28,6 @@ public record SessionReport(
         long beganAtMillis,
         long sessionKey,
         @Nullable ReportTiming timing) {
-    /** Creates a report of feature level 1. */
-    public SessionReport(
-            Set<Flag> flags,
-            String subscriber,
-            Bng bng,
-            AccessLine line,
-            Attachment attachment,
-            String sessionId,
-            String parentId,
-            long login,
-            int links,
-            long beganAtMillis,
-            long sessionKey) {
-        this(
-                flags,
-                subscriber,
-                bng,
-                line,
-                attachment,
-                sessionId,
-                parentId,
-                login,
-                links,
-                beganAtMillis,
-                sessionKey,
-                null);
-    }
 
     /** The order is part of the durable format. */
     public enum Flag {

@@ -46,18 +46,7 @@ public record CountersRow(
 
     /** Creates counters for a pool that has crossed no threshold and is not shrinking. */
     public CountersRow(int floor, long cursor, long allocated, long size, long resting) {
-        this(floor, cursor, allocated, size, resting, 0, 0);
-    }
-
-    /** Creates counters for a pool without suspect units. */
-    public CountersRow(int floor, long cursor, long allocated, long size, long resting, int crossed, long leaving) {
-        this(floor, cursor, allocated, size, resting, crossed, leaving, 0);
-    }
-
-    /** Creates counters for a pool in which no unit waits for session tables. */
-    public CountersRow(
-            int floor, long cursor, long allocated, long size, long resting, int crossed, long leaving, long suspect) {
-        this(floor, cursor, allocated, size, resting, crossed, leaving, suspect, 0);
+        this(floor, cursor, allocated, size, resting, 0, 0, 0, 0);
     }
 
     public CountersRow {

@@ -85,20 +85,7 @@ public record FormerRow(
             long endedAtMillis,
             long heldMillis,
             long restMillis) {
-        this(kind, owner, causalLength, incarnation, seq, endedAtMillis, heldMillis, restMillis, null);
-    }
-
-    public FormerRow(
-            Kind kind,
-            Identity owner,
-            int causalLength,
-            int incarnation,
-            long seq,
-            long endedAtMillis,
-            long heldMillis,
-            long restMillis,
-            @Nullable Suspicion suspicion) {
-        this(kind, owner, causalLength, incarnation, seq, endedAtMillis, heldMillis, restMillis, suspicion, false);
+        this(kind, owner, causalLength, incarnation, seq, endedAtMillis, heldMillis, restMillis, null, false);
     }
 
     public FormerRow {
@@ -184,7 +171,16 @@ public record FormerRow(
 
     public FormerRow withSuspicion(Suspicion next) {
         return new FormerRow(
-                Kind.RESTING, owner, causalLength, incarnation, seq, endedAtMillis, heldMillis, restMillis, next);
+                Kind.RESTING,
+                owner,
+                causalLength,
+                incarnation,
+                seq,
+                endedAtMillis,
+                heldMillis,
+                restMillis,
+                next,
+                false);
     }
 
     /** Returns the hold that a suspect row would be after a proven end. */

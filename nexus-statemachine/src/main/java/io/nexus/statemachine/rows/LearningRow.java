@@ -58,10 +58,6 @@ public record LearningRow(Loss loss, Phase phase, long untilMillis, List<BngProg
             int earlier,
             long beganMillis,
             long leasesEndMillis) {
-        public Loss(
-                long id, int incarnation, long seq, long endedMillis, long waitMillis, int earlier, long beganMillis) {
-            this(id, incarnation, seq, endedMillis, waitMillis, earlier, beganMillis, 0);
-        }
 
         /** Returns this loss with lost leases that last at least until the given time. */
         public Loss withLeasesUntil(long millis) {
@@ -176,7 +172,7 @@ public record LearningRow(Loss loss, Phase phase, long untilMillis, List<BngProg
         if (version != VERSION && version != VERSION_WITH_LEASES_END) {
             throw in.malformed("learning row has unknown version " + version);
         }
-        Loss loss = new Loss(in.u64(), in.vint31(), in.vint(), in.vint(), in.vint(), in.vint31(), in.vint());
+        Loss loss = new Loss(in.u64(), in.vint31(), in.vint(), in.vint(), in.vint(), in.vint31(), in.vint(), 0);
         if (version == VERSION_WITH_LEASES_END) {
             loss = loss.withLeasesUntil(in.vint());
             if (loss.leasesEndMillis == 0) {

@@ -25,10 +25,6 @@ public record PoolRow(PoolEntry entry, boolean sealed, long historyFromMillis) {
     private static final int HEADER_BYTES = 2;
     private static final long MILLIS_PER_SECOND = 1_000;
 
-    public PoolRow(PoolEntry entry, boolean sealed) {
-        this(entry, sealed, 0);
-    }
-
     /**
      * Returns the row after a pool update.
      *

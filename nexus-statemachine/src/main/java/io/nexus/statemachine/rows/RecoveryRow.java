@@ -28,10 +28,6 @@ public record RecoveryRow(
     private static final int VERSION = 1;
     private static final int VERSION_WITH_PAUSE = 2;
 
-    public RecoveryRow(int incarnation, boolean settled, long adopted, long quarantined, long collided) {
-        this(incarnation, settled, adopted, quarantined, collided, 0);
-    }
-
     /** Returns false while a rebuilt segment awaits allocations from other replicas. May block on disk. */
     public static boolean isSettled(RowReader segment) {
         byte[] row = segment.get(RowKeys.recovery());

@@ -30,11 +30,6 @@ public record ReservationRow(
 
     public ReservationRow {}
 
-    /** Creates a reservation that never moves. */
-    public ReservationRow(Claimant claimant, long sinceMillis) {
-        this(claimant, sinceMillis, null, 0);
-    }
-
     public byte[] encode() {
         ByteWriter out = new ByteWriter()
                 .u8(origin == null ? VERSION : VERSION_STATIC)
@@ -64,7 +59,7 @@ public record ReservationRow(
         long sinceMillis = version >= VERSION ? in.vint() : 0;
         ReservationRow row = version == VERSION_STATIC
                 ? new ReservationRow(claimant, sinceMillis, readOrigin(in), in.vint())
-                : new ReservationRow(claimant, sinceMillis);
+                : new ReservationRow(claimant, sinceMillis, null, 0);
         in.end();
         return row;
     }

@@ -18,6 +18,7 @@ import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.model.Thresholds;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.UnitRow;
@@ -64,7 +65,8 @@ public final class ClaimSegment {
     public static PoolSpec spec(String cidr, int ttlSeconds, HoldPolicy holdPolicy, int holdSeconds) {
         PoolSpec spec = TestSegment.with(
                 TestSegment.spec(cidr, 32, ttlSeconds),
-                new PoolTerms(AllocPolicy.LOWEST, holdPolicy, holdSeconds, 0, 600, 30, 0, 86_400));
+                new PoolTerms(
+                        AllocPolicy.LOWEST, holdPolicy, holdSeconds, 0, 600, 30, 0, 86_400, false, Thresholds.NONE));
         return spec.withOptions(new PoolOptions(null, true));
     }
 
@@ -87,7 +89,7 @@ public final class ClaimSegment {
     /** Tells the pool that it may have lost writes, as a restore does, and lets it serve again at once. */
     public void loseWrites() {
         segment.pass(1);
-        segment.accepted(new LearningCommand.Begin(POOL, segment.newId(), 0, 0));
+        segment.accepted(new LearningCommand.Begin(POOL, segment.newId(), 0, 0, 0));
         segment.accepted(new LearningCommand.End(POOL, false));
         segment.pass(1);
     }
@@ -95,7 +97,7 @@ public final class ClaimSegment {
     /** Like {@link #loseWrites}, but the pool goes on learning. */
     public void beginLearning() {
         segment.pass(1);
-        segment.accepted(new LearningCommand.Begin(POOL, segment.newId(), 0, 0));
+        segment.accepted(new LearningCommand.Begin(POOL, segment.newId(), 0, 0, 0));
         segment.pass(1);
     }
 
@@ -106,7 +108,8 @@ public final class ClaimSegment {
 
     /** Releases the lease without a gateway id, as an operator does. */
     public void releaseByOperator(Allocation lease) {
-        segment.accepted(new ClaimCommand.Call(new Command.Release(lease.instance(), lease.holder(), null)));
+        segment.accepted(new ClaimCommand.Call(
+                new Command.Release(lease.instance(), lease.holder(), null, 0, ""), ClaimCommand.Caller.PLAIN));
     }
 
     /** Gives newcomers at another BNG every address that the pool will give them, and returns these addresses. */

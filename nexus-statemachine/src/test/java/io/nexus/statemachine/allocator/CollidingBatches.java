@@ -218,11 +218,11 @@ final class CollidingBatches {
                         ReservationRow.decode(value)));
         Map<String, ReservationRow> expected = new HashMap<>();
         model.pools.forEach((instance, pool) -> {
-            pool.reservations.forEach((unit, claimant) ->
-                    expected.put(instance + "/" + unit, new ReservationRow(claimant, pool.reservedSince.get(unit))));
+            pool.reservations.forEach((unit, claimant) -> expected.put(
+                    instance + "/" + unit, new ReservationRow(claimant, pool.reservedSince.get(unit), null, 0)));
             pool.pastReservations.forEach(past -> expected.put(
                     instance + "/" + past.unit() + " until " + past.to(),
-                    new ReservationRow(past.claimant(), past.from())));
+                    new ReservationRow(past.claimant(), past.from(), null, 0)));
         });
         assertThat(stored).isEqualTo(expected);
     }

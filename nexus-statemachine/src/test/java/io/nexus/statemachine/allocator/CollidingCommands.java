@@ -11,8 +11,10 @@ import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.PoolSpecBuilder;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.Thresholds;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -49,7 +51,16 @@ final class CollidingCommands {
 
     private static PoolTerms terms(AllocPolicy policy, HoldPolicy hold, long held, long rest, int limit) {
         return new PoolTerms(
-                policy, hold, held, rest, limit == 1 ? 0 : 90, 15, limit, limit == 1 ? 0 : held == 60 ? 86_400 : 200);
+                policy,
+                hold,
+                held,
+                rest,
+                limit == 1 ? 0 : 90,
+                15,
+                limit,
+                limit == 1 ? 0 : held == 60 ? 86_400 : 200,
+                false,
+                Thresholds.NONE);
     }
 
     /**
@@ -113,8 +124,8 @@ final class CollidingCommands {
     private Command releaseGateway(int instance, long clockMillis) {
         long idleSince = clockMillis - random.nextInt(-1_000, 30_000);
         return switch (random.nextInt(4)) {
-            case 0, 1 -> new Command.ReleaseGateway(instance, gateway());
-            case 2 -> new Command.ReleaseGateway(instance, gateway(), idleSince);
+            case 0, 1 -> new Command.ReleaseGateway(instance, gateway(), 0, Command.ReleaseGateway.UNDIVIDED);
+            case 2 -> new Command.ReleaseGateway(instance, gateway(), idleSince, Command.ReleaseGateway.UNDIVIDED);
             default -> new Command.ReleaseGateway(instance, gateway(), idleSince, random.nextInt(6));
         };
     }
@@ -163,24 +174,27 @@ final class CollidingCommands {
                 terms.offerSeconds(),
                 terms.subscriberLimit(),
                 terms.historySeconds(),
-                random.nextInt(6) == 0);
+                random.nextInt(6) == 0,
+                Thresholds.NONE);
         Prefix excluded = AddressPlan.prefix(spec, random.nextInt(1 << spec.unitLength() - cidr.length()));
         PoolEntry next = new PoolEntry(
-                new PoolSpec(
-                        spec.id(),
-                        spec.space(),
-                        wide,
-                        spec.unitLength(),
-                        spec.gateway(),
-                        random.nextBoolean() ? List.of(AddressRange.of(excluded)) : List.of(),
-                        spec.dns(),
-                        spec.defaultTtlSeconds(),
-                        spec.metadata(),
-                        random.nextBoolean() ? other : terms,
-                        spec.origin()),
+                new PoolSpecBuilder(
+                                spec.id(),
+                                spec.space(),
+                                wide,
+                                spec.unitLength(),
+                                spec.gateway(),
+                                random.nextBoolean() ? List.of(AddressRange.of(excluded)) : List.of(),
+                                spec.dns(),
+                                spec.defaultTtlSeconds(),
+                                spec.metadata())
+                        .terms(random.nextBoolean() ? other : terms)
+                        .origin(spec.origin())
+                        .build(),
                 instance,
                 now.segment(),
-                now.revision() + 1);
+                now.revision() + 1,
+                false);
         latest.put(instance, next);
         return next;
     }

@@ -3,6 +3,7 @@ package io.nexus.statemachine.allocator;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Accepted;
+import io.nexus.statemachine.model.Attachment;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -17,11 +18,12 @@ final class FirstPlaces {
             return command;
         }
         return command instanceof Command.Confirm c
-                ? new Command.Confirm(c.instance(), c.owner(), c.prefix(), c.type(), c.ttlSeconds())
+                ? new Command.Confirm(c.instance(), c.owner(), c.prefix(), c.type(), c.ttlSeconds(), Attachment.NONE)
                 : withoutPlace((Command.Renew) command);
     }
 
     private static Command withoutPlace(Command.Renew renew) {
-        return new Command.Renew(renew.instance(), renew.owner(), renew.ttlSeconds(), renew.generation());
+        return new Command.Renew(
+                renew.instance(), renew.owner(), renew.ttlSeconds(), renew.generation(), Attachment.NONE);
     }
 }

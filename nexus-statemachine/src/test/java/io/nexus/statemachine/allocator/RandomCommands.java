@@ -12,8 +12,10 @@ import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.PoolSpecBuilder;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.Thresholds;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -43,24 +45,27 @@ public final class RandomCommands {
                 random.nextInt(2) * 90L,
                 15,
                 random.nextInt(3) == 0 ? 1 : 0,
-                random.nextInt(3) * 100L);
+                random.nextInt(3) * 100L,
+                false,
+                Thresholds.NONE);
         return new PoolEntry(changed(spec, terms, random.nextInt(3) == 0), instance, TestSegment.SEGMENT);
     }
 
     private PoolSpec changed(PoolSpec spec, PoolTerms terms, boolean excludes) {
         Prefix excluded = anyOf(spec);
-        PoolSpec changed = new PoolSpec(
-                spec.id(),
-                spec.space(),
-                spec.cidr(),
-                spec.unitLength(),
-                spec.gateway(),
-                excludes ? List.of(AddressRange.of(excluded)) : List.of(),
-                spec.dns(),
-                spec.defaultTtlSeconds(),
-                spec.metadata(),
-                terms,
-                spec.origin());
+        PoolSpec changed = new PoolSpecBuilder(
+                        spec.id(),
+                        spec.space(),
+                        spec.cidr(),
+                        spec.unitLength(),
+                        spec.gateway(),
+                        excludes ? List.of(AddressRange.of(excluded)) : List.of(),
+                        spec.dns(),
+                        spec.defaultTtlSeconds(),
+                        spec.metadata())
+                .terms(terms)
+                .origin(spec.origin())
+                .build();
         return changed.after(spec).shrinkingTo(spec.extent().shrinksTo());
     }
 
@@ -81,7 +86,7 @@ public final class RandomCommands {
             return spec.shrinkingTo(null);
         } else if (kind == 4) {
             Prefix widest = spec.extent().widest();
-            return new PoolSpec(
+            return new PoolSpecBuilder(
                             spec.id(),
                             spec.space(),
                             widest,
@@ -90,9 +95,10 @@ public final class RandomCommands {
                             spec.exclusions(),
                             spec.dns(),
                             spec.defaultTtlSeconds(),
-                            spec.metadata(),
-                            spec.terms(),
-                            widest)
+                            spec.metadata())
+                    .terms(spec.terms())
+                    .origin(widest)
+                    .build()
                     .after(spec);
         }
         return spec;
@@ -142,7 +148,7 @@ public final class RandomCommands {
                     ? new Command.Unreserve(instance, prefix(pool))
                     : new Command.Reserve(instance, prefix(pool), claimant());
         } else if (kind < 13) {
-            return new Command.ReleaseGateway(instance, gateway());
+            return new Command.ReleaseGateway(instance, gateway(), 0, Command.ReleaseGateway.UNDIVIDED);
         } else if (kind < 20) {
             return new Command.Offer(instance, owner(), mac(), wish(pool), seconds(), attachment());
         } else if (kind < 25) {
@@ -172,7 +178,8 @@ public final class RandomCommands {
                 t.offerSeconds(),
                 t.subscriberLimit(),
                 t.historySeconds(),
-                random.nextInt(6) == 0);
+                random.nextInt(6) == 0,
+                Thresholds.NONE);
         return latest(pool.changed(resized(changed(pool.spec(), terms, random.nextBoolean()))));
     }
 

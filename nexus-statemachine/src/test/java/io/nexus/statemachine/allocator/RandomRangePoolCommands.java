@@ -14,6 +14,7 @@ import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.RadiusAttribute;
+import io.nexus.statemachine.model.Thresholds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -45,7 +46,8 @@ final class RandomRangePoolCommands {
     private PoolSpec spec(String id, String addresses, int unitLength) {
         AllocPolicy policy = List.of(AllocPolicy.values()).get(random.nextInt(4));
         HoldPolicy hold = random.nextBoolean() ? HoldPolicy.SOFT : HoldPolicy.STRICT;
-        PoolTerms terms = new PoolTerms(policy, hold, random.nextInt(3) * 20L, random.nextInt(2) * 15L, 90, 15, 0, 200);
+        PoolTerms terms = new PoolTerms(
+                policy, hold, random.nextInt(3) * 20L, random.nextInt(2) * 15L, 90, 15, 0, 200, false, Thresholds.NONE);
         return PoolSpecs.pool(id, addresses, "default", unitLength, 120, terms);
     }
 
@@ -72,9 +74,9 @@ final class RandomRangePoolCommands {
                 new Command.Reserve(
                         instance, any, duid.length == 0 ? Claimant.subscriber("s0") : Claimant.duid(duid, 0));
             case 3 -> new Command.Unreserve(instance, any);
-            case 4, 5 -> new Command.Release(instance, holder, null);
-            case 6 -> new Command.Renew(instance, holder, 200);
-            case 7 -> new Command.Allocate(instance, holder, TestSegment.NO_MAC, any, null, 0);
+            case 4, 5 -> new Command.Release(instance, holder, null, 0, "");
+            case 6 -> new Command.Renew(instance, holder, 200, 0, Attachment.NONE);
+            case 7 -> new Command.Allocate(instance, holder, TestSegment.NO_MAC, any, null, 0, Attachment.NONE);
             default -> new Command.Allocate(instance, holder, TestSegment.NO_MAC, null, null, 0, attachment);
         };
     }

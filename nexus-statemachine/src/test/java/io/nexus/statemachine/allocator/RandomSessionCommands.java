@@ -71,7 +71,13 @@ public final class RandomSessionCommands {
             case 2 -> new SessionCommand.FindBngs(session.instance, any(BNGS));
             case 3 ->
                 new SessionCommand.EndBngSessions(
-                        session.instance, bng, oneIn(3), nowMillis - random.nextInt(3_000), random.nextInt(3));
+                        session.instance,
+                        bng,
+                        oneIn(3),
+                        nowMillis - random.nextInt(3_000),
+                        random.nextInt(3),
+                        0,
+                        false);
             default -> report(session, oneIn(4) ? sessionId() : session.attempt.sessionId(), nowMillis);
         };
     }
@@ -90,7 +96,9 @@ public final class RandomSessionCommands {
                             a.attempt(),
                             a.leaseSeconds(),
                             a.rejectsSecondLine(),
-                            level));
+                            level,
+                            false,
+                            List.of()));
         }
         long eventMillis = random.nextBoolean() ? 0 : nowMillis + random.nextInt(-100_000, 100_000);
         if (command instanceof SessionCommand.Report report) {
@@ -99,7 +107,8 @@ public final class RandomSessionCommands {
                 return new ExpiryCommand.RelayHeartbeat(
                         report.instance(),
                         r.bng(),
-                        new Heartbeat(random.nextInt(9_000), 100_000, random.nextBoolean(), random.nextBoolean()));
+                        new Heartbeat(random.nextInt(9_000), 100_000, random.nextBoolean(), random.nextBoolean()),
+                        null);
             }
             ReportTiming timing = new ReportTiming(
                             random.nextInt(4) == 0 ? random.nextInt(200_000) : 0,
@@ -177,7 +186,18 @@ public final class RandomSessionCommands {
         LeaseUsage.Binding binding = new LeaseUsage.Binding(line, 1 + random.nextInt(2), oneIn(2), 60, 0);
         String sessionId = oneIn(3) ? "" : sessionId();
         return new SessionCommand.Login(
-                step, new LoginAttempt(binding, bng, sessionId, random.nextInt(50), random.nextLong(), 300, oneIn(5)));
+                step,
+                new LoginAttempt(
+                        binding,
+                        bng,
+                        sessionId,
+                        random.nextInt(50),
+                        random.nextLong(),
+                        300,
+                        oneIn(5),
+                        FeatureLevel.LEVEL_1,
+                        false,
+                        List.of()));
     }
 
     private Command report(Session session, String sessionId, long nowMillis) {
@@ -201,7 +221,8 @@ public final class RandomSessionCommands {
                 oneIn(2) ? 0 : attempt.login(),
                 isInBundle ? random.nextInt(3) : 0,
                 nowMillis - random.nextInt(60_000),
-                sessionId.isEmpty() ? 0 : ((long) sessionId.hashCode() << 32) | BNGS.indexOf(bng));
+                sessionId.isEmpty() ? 0 : ((long) sessionId.hashCode() << 32) | BNGS.indexOf(bng),
+                null);
         List<Prefix> named = oneIn(3) ? List.of() : List.of((oneIn(5) ? recent() : session).address);
         long tagged = oneIn(3) ? session.unit : SessionCommand.Report.NO_UNIT;
         return new SessionCommand.Report(session.instance, report, named, tagged, oneIn(10), oneIn(10), 300);

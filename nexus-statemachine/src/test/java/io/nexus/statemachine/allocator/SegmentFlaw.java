@@ -2,11 +2,14 @@ package io.nexus.statemachine.allocator;
 
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.PoolSpecBuilder;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.Thresholds;
 import io.nexus.statemachine.rows.CountersRow;
 import io.nexus.statemachine.rows.HistoryRow;
 import io.nexus.statemachine.rows.RowKeys;
@@ -109,20 +112,22 @@ enum SegmentFlaw {
         } else if (command instanceof Command.Expire expire && this == NEVER_EXPIRES) {
             return new Command.Expire(expire.instance(), new long[0]);
         } else if (command instanceof Command.Release release && this == RELEASES_WHATEVER) {
-            return new Command.Release(release.instance(), release.owner(), null);
+            return new Command.Release(release.instance(), release.owner(), null, 0, "");
         } else if (command instanceof Command.Renew renew && this == RENEWS_FOR_A_SECOND) {
             return new Command.Renew(renew.instance(), renew.owner(), 1, renew.generation(), renew.attachment());
         } else if (command instanceof Command.Renew renew && this == RENEWS_WHERE_IT_WAS) {
-            return new Command.Renew(renew.instance(), renew.owner(), renew.ttlSeconds(), renew.generation());
+            return new Command.Renew(
+                    renew.instance(), renew.owner(), renew.ttlSeconds(), renew.generation(), Attachment.NONE);
         } else if (command instanceof Command.ReleaseGateway && this == RELEASES_NO_GATEWAY) {
             return new Command.Tick();
         } else if (command instanceof Command.Allocate a && this == GIVES_ANY_ADDRESS) {
             return new Command.Allocate(
                     a.instance(), a.owner(), a.mac(), null, a.type(), a.ttlSeconds(), a.attachment());
         } else if (command instanceof Command.Offer o && this == OFFERS_FOR_GOOD) {
-            return new Command.Allocate(o.instance(), o.owner(), o.mac(), o.requested(), AllocType.PERMANENT, 0);
+            return new Command.Allocate(
+                    o.instance(), o.owner(), o.mac(), o.requested(), AllocType.PERMANENT, 0, Attachment.NONE);
         } else if (command instanceof Command.Confirm c && this == CONFIRMS_NOTHING) {
-            return new Command.Renew(c.instance(), c.owner(), 1);
+            return new Command.Renew(c.instance(), c.owner(), 1, 0, Attachment.NONE);
         } else if (command instanceof Command.Decline d && this == DECLINES_LIKE_A_RELEASE) {
             return new Command.Release(d.instance(), d.owner(), d.prefix(), d.generation(), d.gateway());
         } else if (command instanceof Command.Reserve && this == RESERVES_FOR_NOBODY) {
@@ -146,24 +151,27 @@ enum SegmentFlaw {
                 t.offerSeconds(),
                 this == NO_LIMITS ? 0 : t.subscriberLimit(),
                 t.historySeconds(),
-                t.draining());
-        PoolSpec other = new PoolSpec(
-                spec.id(),
-                spec.space(),
-                spec.cidr(),
-                spec.unitLength(),
-                spec.gateway(),
-                this == NO_EXCLUSIONS ? List.of() : spec.exclusions(),
-                spec.dns(),
-                spec.defaultTtlSeconds(),
-                spec.metadata(),
-                terms,
-                spec.origin());
+                t.draining(),
+                Thresholds.NONE);
+        PoolSpec other = new PoolSpecBuilder(
+                        spec.id(),
+                        spec.space(),
+                        spec.cidr(),
+                        spec.unitLength(),
+                        spec.gateway(),
+                        this == NO_EXCLUSIONS ? List.of() : spec.exclusions(),
+                        spec.dns(),
+                        spec.defaultTtlSeconds(),
+                        spec.metadata())
+                .terms(terms)
+                .origin(spec.origin())
+                .build();
         Prefix part = this == GIVES_WHAT_IT_GIVES_UP ? null : spec.extent().shrinksTo();
         return new PoolEntry(
                 other.after(spec).shrinkingTo(part),
                 entry.instance(),
                 entry.segment(),
-                this == IGNORES_REVISIONS ? 0 : entry.revision());
+                this == IGNORES_REVISIONS ? 0 : entry.revision(),
+                false);
     }
 }

@@ -22,6 +22,7 @@ import io.nexus.statemachine.model.Incarnation;
 import io.nexus.statemachine.model.Orphan;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Restoration;
+import io.nexus.statemachine.model.Stage;
 import io.nexus.statemachine.rows.RowKeys;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -170,7 +171,9 @@ public final class SegmentWorkload {
                 1,
                 1,
                 1,
-                1);
+                1,
+                Stage.ACTIVE,
+                Attachment.NONE);
     }
 
     private void recover(List<RowChange> earlier) {

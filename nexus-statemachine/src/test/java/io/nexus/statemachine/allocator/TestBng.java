@@ -102,7 +102,10 @@ public record TestBng(TestSegment segment, String gateway, long process, long te
     /** Releases the lease, and quotes this generation unless it is 0, and this token unless it is null. */
     public Outcome release(Allocation lease, int generation, Token token) {
         return segment.apply(new ClaimCommand.Call(
-                new Command.Release(lease.instance(), lease.holder(), null, generation, gateway), false, token));
+                new Command.Release(lease.instance(), lease.holder(), null, generation, gateway),
+                false,
+                token,
+                ClaimCommand.Caller.PLAIN));
     }
 
     /* --------------- synchronization --------------- */

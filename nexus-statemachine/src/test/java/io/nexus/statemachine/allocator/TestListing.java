@@ -23,6 +23,6 @@ public record TestListing(TestSegment segment, String bng) {
 
     private Outcome.Compared step(ListingStep.Action action, TableToken token, List<ListingStep.Entry> entries) {
         return (Outcome.Compared)
-                segment.apply(new ListingStep(action, POOL, bng, Bng.named(bng), token, 0, 0, entries));
+                segment.apply(new ListingStep(action, POOL, bng, Bng.named(bng), token, 0, 0, entries, 0));
     }
 }

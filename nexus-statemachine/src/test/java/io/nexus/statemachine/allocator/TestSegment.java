@@ -18,13 +18,16 @@ import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.AllocPolicy;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.PoolSpecBuilder;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.model.Thresholds;
 import io.nexus.statemachine.rows.HistoryRow;
 import io.nexus.statemachine.rows.NexusIndexRule;
 import io.nexus.statemachine.rows.ReservationRow;
@@ -42,7 +45,7 @@ public final class TestSegment {
 
     /** Nothing is left of an allocation that ends. */
     public static final PoolTerms FORGETFUL =
-            new PoolTerms(AllocPolicy.ROTATE, HoldPolicy.SOFT, 0, 0, 0, 60, 0, 86_400);
+            new PoolTerms(AllocPolicy.ROTATE, HoldPolicy.SOFT, 0, 0, 0, 60, 0, 86_400, false, Thresholds.NONE);
 
     public final MapRows rows = new MapRows(new NexusIndexRule());
     public SegmentEngine engine;
@@ -73,22 +76,24 @@ public final class TestSegment {
 
     public static PoolSpec spec(String cidr, int unitLength, long ttlSeconds) {
         Prefix prefix = prefix(cidr);
-        return new PoolSpec(
-                "pool-" + cidr, "default", prefix, unitLength, null, List.of(), List.of(), ttlSeconds, Map.of());
+        return new PoolSpecBuilder(
+                        "pool-" + cidr, "default", prefix, unitLength, null, List.of(), List.of(), ttlSeconds, Map.of())
+                .build();
     }
 
     public static PoolSpec with(PoolSpec spec, PoolTerms terms) {
-        return new PoolSpec(
-                spec.id(),
-                spec.space(),
-                spec.cidr(),
-                spec.unitLength(),
-                spec.gateway(),
-                spec.exclusions(),
-                spec.dns(),
-                spec.defaultTtlSeconds(),
-                spec.metadata(),
-                terms);
+        return new PoolSpecBuilder(
+                        spec.id(),
+                        spec.space(),
+                        spec.cidr(),
+                        spec.unitLength(),
+                        spec.gateway(),
+                        spec.exclusions(),
+                        spec.dns(),
+                        spec.defaultTtlSeconds(),
+                        spec.metadata())
+                .terms(terms)
+                .build();
     }
 
     public static PoolEntry entry(PoolSpec spec, int instance) {
@@ -116,27 +121,27 @@ public final class TestSegment {
     /* --------------- commands --------------- */
 
     public static Command.Allocate allocate(int instance, String subscriber) {
-        return new Command.Allocate(instance, Identity.of(subscriber), NO_MAC, null, null, 0);
+        return new Command.Allocate(instance, Identity.of(subscriber), NO_MAC, null, null, 0, Attachment.NONE);
     }
 
     public static Command.Allocate lease(int instance, String subscriber, long ttlSeconds) {
-        return new Command.Allocate(instance, Identity.of(subscriber), NO_MAC, null, null, ttlSeconds);
+        return new Command.Allocate(instance, Identity.of(subscriber), NO_MAC, null, null, ttlSeconds, Attachment.NONE);
     }
 
     public static Command.Allocate typed(int instance, String subscriber, AllocType type, long ttlSeconds) {
-        return new Command.Allocate(instance, Identity.of(subscriber), NO_MAC, null, type, ttlSeconds);
+        return new Command.Allocate(instance, Identity.of(subscriber), NO_MAC, null, type, ttlSeconds, Attachment.NONE);
     }
 
     public static Command.Allocate exactly(int instance, String subscriber, Prefix prefix) {
-        return new Command.Allocate(instance, Identity.of(subscriber), NO_MAC, prefix, null, 0);
+        return new Command.Allocate(instance, Identity.of(subscriber), NO_MAC, prefix, null, 0, Attachment.NONE);
     }
 
     public static Command.Renew renew(int instance, String subscriber, long ttlSeconds) {
-        return new Command.Renew(instance, Identity.of(subscriber), ttlSeconds);
+        return new Command.Renew(instance, Identity.of(subscriber), ttlSeconds, 0, Attachment.NONE);
     }
 
     public static Command.Release release(int instance, String subscriber) {
-        return new Command.Release(instance, Identity.of(subscriber), null);
+        return new Command.Release(instance, Identity.of(subscriber), null, 0, "");
     }
 
     /* --------------- running --------------- */

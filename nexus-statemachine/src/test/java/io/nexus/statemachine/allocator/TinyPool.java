@@ -75,7 +75,7 @@ final class TinyPool {
     void unreserve(long unit, long clock) {
         Claimant claimant = reserved.remove(unit);
         if (claimant != null && reservedSince.get(unit) < clock && terms().historySeconds() > 0) {
-            unreserved.put(unit + "@" + clock, new ReservationRow(claimant, reservedSince.get(unit)));
+            unreserved.put(unit + "@" + clock, new ReservationRow(claimant, reservedSince.get(unit), null, 0));
         }
     }
 

@@ -8,9 +8,10 @@ import io.nexus.statemachine.command.Envelope;
 import io.nexus.statemachine.engine.Applied;
 import io.nexus.statemachine.engine.MemorySnapshot;
 import io.nexus.statemachine.model.AddressText;
+import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
-import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.PoolSpecBuilder;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.NexusIndexRule;
@@ -44,7 +45,9 @@ final class AuditedStore implements AutoCloseable {
     static PoolEntry pool(int instance, String cidr, PoolTerms terms) {
         Prefix prefix = AddressText.parsePrefix(cidr).get();
         return new PoolEntry(
-                new PoolSpec("pool-" + instance, "default", prefix, 32, null, List.of(), List.of(), 0, Map.of(), terms),
+                new PoolSpecBuilder("pool-" + instance, "default", prefix, 32, null, List.of(), List.of(), 0, Map.of())
+                        .terms(terms)
+                        .build(),
                 instance,
                 SEGMENT);
     }
@@ -53,11 +56,11 @@ final class AuditedStore implements AutoCloseable {
     void fill() {
         apply(new Command.OpenPool(pool(POOL, "10.0.0.0/26", PoolTerms.DEFAULT)));
         for (int i = 0; i < 12; i++) {
-            apply(new Command.Allocate(POOL, Identity.of("sub-" + i), new byte[0], null, null, 0));
+            apply(new Command.Allocate(POOL, Identity.of("sub-" + i), new byte[0], null, null, 0, Attachment.NONE));
         }
         clock += 5_000;
-        apply(new Command.Release(POOL, Identity.of("sub-10"), null));
-        apply(new Command.Release(POOL, Identity.of("sub-11"), null));
+        apply(new Command.Release(POOL, Identity.of("sub-10"), null, 0, ""));
+        apply(new Command.Release(POOL, Identity.of("sub-11"), null, 0, ""));
     }
 
     void apply(Command command) {

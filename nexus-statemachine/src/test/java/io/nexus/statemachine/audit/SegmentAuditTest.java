@@ -12,7 +12,9 @@ import io.nexus.statemachine.model.Claims;
 import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolTerms;
+import io.nexus.statemachine.model.Thresholds;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.AllocationRowBuilder;
 import io.nexus.statemachine.rows.CountersRow;
 import io.nexus.statemachine.rows.HistoryRow;
 import io.nexus.statemachine.rows.PoolRow;
@@ -139,9 +141,9 @@ class SegmentAuditTest {
     @Test
     void reservationOfWhatSomebodyElseHas_andSecondReservation() {
         Claimant other = Claimant.subscriber("other");
-        corrupt(RowKeys.reservation(1, RowKeys.unit(keyOf("sub-3"))), new ReservationRow(other, 7).encode());
+        corrupt(RowKeys.reservation(1, RowKeys.unit(keyOf("sub-3"))), new ReservationRow(other, 7, null, 0).encode());
         assertStops(Kind.RESERVATION);
-        corrupt(RowKeys.reservation(1, 40), new ReservationRow(other, 7).encode());
+        corrupt(RowKeys.reservation(1, 40), new ReservationRow(other, 7, null, 0).encode());
         assertThat(store.audit().counts()).containsEntry(Kind.RESERVATION, 2L);
     }
 
@@ -150,7 +152,9 @@ class SegmentAuditTest {
         byte[] key = keyOf("sub-3");
         AllocationRow row = AllocationRow.decode(store.segment.get(key));
         Claims claims = new Claims(List.of(), row.generation(), false);
-        corrupt(RowKeys.reservation(1, RowKeys.unit(key)), new ReservationRow(Claimant.subscriber("joe"), 7).encode());
+        corrupt(
+                RowKeys.reservation(1, RowKeys.unit(key)),
+                new ReservationRow(Claimant.subscriber("joe"), 7, null, 0).encode());
 
         corrupt(key, row.withClaims(claims).encode());
         assertStops(Kind.RESERVATION);
@@ -179,24 +183,26 @@ class SegmentAuditTest {
 
     @Test
     void reservationsOfThePast_atOneTime_andOneThatReachesIntoTheReservationOfNow() {
-        byte[] past = new ReservationRow(Claimant.subscriber("past"), 1_000).encode();
+        byte[] past = new ReservationRow(Claimant.subscriber("past"), 1_000, null, 0).encode();
         corrupt(RowKeys.pastReservation(1, 50, 3_000), past);
         assertThat(store.audit().isClean()).isTrue();
-        corrupt(RowKeys.reservation(1, 50), new ReservationRow(Claimant.subscriber("now"), 3_000).encode());
+        corrupt(RowKeys.reservation(1, 50), new ReservationRow(Claimant.subscriber("now"), 3_000, null, 0).encode());
         assertThat(store.audit().isClean()).isTrue();
         corrupt(RowKeys.pastReservation(1, 50, 2_000), past);
         assertStops(Kind.HISTORY);
-        corrupt(RowKeys.reservation(1, 50), new ReservationRow(Claimant.subscriber("now"), 2_999).encode());
+        corrupt(RowKeys.reservation(1, 50), new ReservationRow(Claimant.subscriber("now"), 2_999, null, 0).encode());
         assertThat(store.audit().counts()).containsEntry(Kind.HISTORY, 2L);
     }
 
     @Test
     void twoPoolsThatShareAddresses_andAllocationOfAPoolThatIsGone() {
-        PoolRow sealed = new PoolRow(AuditedStore.pool(1, "10.0.0.0/26", PoolTerms.DEFAULT), true);
+        PoolRow sealed = new PoolRow(AuditedStore.pool(1, "10.0.0.0/26", PoolTerms.DEFAULT), true, 0);
         corrupt(RowKeys.pool(1), sealed.encode());
         assertThat(store.audit().counts()).containsOnlyKeys(Kind.POOL);
-        corrupt(RowKeys.pool(1), new PoolRow(sealed.entry(), false).encode());
-        corrupt(RowKeys.pool(2), new PoolRow(AuditedStore.pool(2, "10.0.0.32/27", PoolTerms.DEFAULT), false).encode());
+        corrupt(RowKeys.pool(1), new PoolRow(sealed.entry(), false, 0).encode());
+        corrupt(
+                RowKeys.pool(2),
+                new PoolRow(AuditedStore.pool(2, "10.0.0.32/27", PoolTerms.DEFAULT), false, 0).encode());
         assertThat(store.audit().counts()).containsKeys(Kind.OVERLAP, Kind.COUNTERS);
     }
 
@@ -218,9 +224,12 @@ class SegmentAuditTest {
                 terms.declineSeconds(),
                 terms.offerSeconds(),
                 1,
-                terms.historySeconds());
-        store.apply(new Command.Allocate(1, new Identity("sub-1", new byte[] {1}, 0), NO_MAC, null, null, 0));
-        corrupt(RowKeys.pool(1), new PoolRow(AuditedStore.pool(1, "10.0.0.0/26", one), false).encode());
+                terms.historySeconds(),
+                false,
+                Thresholds.NONE);
+        store.apply(new Command.Allocate(
+                1, new Identity("sub-1", new byte[] {1}, 0), NO_MAC, null, null, 0, Attachment.NONE));
+        corrupt(RowKeys.pool(1), new PoolRow(AuditedStore.pool(1, "10.0.0.0/26", one), false, 0).encode());
         assertThat(store.audit().counts()).containsOnlyKeys(Kind.LIMIT).containsEntry(Kind.LIMIT, 1L);
         assertThat(store.audit().mustStop()).isFalse();
     }
@@ -232,7 +241,7 @@ class SegmentAuditTest {
         AllocationRow row = AllocationRow.decode(store.segment.get(keyOf("sub-3")));
         corrupt(RowKeys.allocation(1, 60), with(row, "new", 1).encode());
         StoreDamage.alter(store.store, AuditedStore.SEGMENT, keyOf("sub-4"), null);
-        corrupt(RowKeys.reservation(1, 50), new ReservationRow(Claimant.subscriber("r"), 7).encode());
+        corrupt(RowKeys.reservation(1, 50), new ReservationRow(Claimant.subscriber("r"), 7, null, 0).encode());
         AllocatorAudit audit = store.allocator();
         assertThat(audit.counts()).containsOnlyKeys(Kind.ALLOCATOR);
         assertThat(audit.violations())
@@ -253,7 +262,8 @@ class SegmentAuditTest {
                 NO_MAC,
                 AddressText.parseAddress("10.100.0.1").get(),
                 null,
-                0));
+                0,
+                Attachment.NONE));
         AllocatorAudit audit = store.allocator();
         assertThat(audit.violations()).isEmpty();
         assertThat(audit.units()).as("in slices").isEqualTo(64 + (1 << 16) + (1 << 22));
@@ -285,16 +295,17 @@ class SegmentAuditTest {
     }
 
     private static AllocationRow with(AllocationRow row, String subscriber, int causalLength) {
-        return new AllocationRow(
-                row.type(),
-                causalLength,
-                row.incarnation(),
-                row.seq(),
-                row.commandId(),
-                Identity.of(subscriber),
-                row.mac(),
-                row.allocatedAtMillis(),
-                row.renewedAtMillis(),
-                row.expiresAtMillis());
+        return new AllocationRowBuilder(
+                        row.type(),
+                        causalLength,
+                        row.incarnation(),
+                        row.seq(),
+                        row.commandId(),
+                        Identity.of(subscriber),
+                        row.mac(),
+                        row.allocatedAtMillis(),
+                        row.renewedAtMillis(),
+                        row.expiresAtMillis())
+                .build();
     }
 }

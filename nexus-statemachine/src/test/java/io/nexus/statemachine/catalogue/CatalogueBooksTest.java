@@ -19,6 +19,7 @@ import io.nexus.statemachine.command.Outcome.IspAccepted;
 import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.IspSpec;
+import io.nexus.statemachine.model.LoginPolicy;
 import io.nexus.statemachine.model.Reason;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +40,7 @@ final class CatalogueBooksTest {
     }
 
     private Outcome create(String id, String space, String cidr) {
-        return catalogue.apply(new Command.CreatePool(CatalogueFixture.spec(id, space, cidr)));
+        return catalogue.apply(new Command.CreatePool(CatalogueFixture.spec(id, space, cidr), List.of()));
     }
 
     private GroupEntry group(String id, String... pools) {
@@ -115,7 +116,8 @@ final class CatalogueBooksTest {
     /* --------------- ISPs --------------- */
 
     private static IspSpec isp(String id, String realm, String... pools) {
-        return new IspSpec(id, "", realm, List.of(pools), List.of(), Map.of("Session-Timeout", "600"));
+        return new IspSpec(
+                id, "", realm, List.of(pools), List.of(), Map.of("Session-Timeout", "600"), LoginPolicy.DEFAULT);
     }
 
     @Test

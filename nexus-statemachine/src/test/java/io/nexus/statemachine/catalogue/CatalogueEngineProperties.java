@@ -9,6 +9,7 @@ import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.PoolSpecBuilder;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.Seeded;
@@ -47,14 +48,15 @@ class CatalogueEngineProperties {
         return switch (random.nextInt(4)) {
             case 0 -> new Command.RemovePool(1 + random.nextInt(30));
             case 1 -> new Command.FindPool("p" + random.nextInt(6));
-            default -> new Command.CreatePool(spec(random));
+            default -> new Command.CreatePool(spec(random), List.of());
         };
     }
 
     private static PoolSpec spec(SplittableRandom random) {
         Prefix cidr = Prefix.masked(Family.IPV4, 0, random.nextInt(256), 24 + random.nextInt(7));
         String space = random.nextBoolean() ? "a" : "b";
-        return new PoolSpec("p" + random.nextInt(6), space, cidr, 32, null, List.of(), List.of(), 0, Map.of());
+        return new PoolSpecBuilder("p" + random.nextInt(6), space, cidr, 32, null, List.of(), List.of(), 0, Map.of())
+                .build();
     }
 
     private static final class Oracle {

@@ -16,10 +16,12 @@ import io.nexus.statemachine.command.Command.ReplaceNode;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Accepted;
 import io.nexus.statemachine.command.Outcome.Rejected;
+import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.PoolSpecBuilder;
 import io.nexus.statemachine.model.Reason;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -41,7 +43,7 @@ class CatalogueEngineTest {
 
         for (Command command : List.of(
                 new FindPool("p"),
-                new CreatePool(spec("p", "default", "10.0.0.0/24")),
+                new CreatePool(spec("p", "default", "10.0.0.0/24"), List.of()),
                 new RemovePool(1),
                 new ReplaceNode("n1", node("n4")),
                 new Command.Tick())) {
@@ -55,7 +57,7 @@ class CatalogueEngineTest {
         CatalogueFixture blank = new CatalogueFixture();
 
         List<Outcome> outcomes =
-                blank.applyAll(new FoundCluster(PLAN), new CreatePool(spec("p", "default", "10.0.0.0/24")));
+                blank.applyAll(new FoundCluster(PLAN), new CreatePool(spec("p", "default", "10.0.0.0/24"), List.of()));
 
         assertThat(outcomes.get(0)).isEqualTo(Accepted.CHANGED);
         assertThat(created(outcomes.get(1)).instance()).isEqualTo(1);
@@ -88,7 +90,7 @@ class CatalogueEngineTest {
     void create_newPool_isEnteredWithItsInstanceAndSegment() {
         PoolSpec spec = spec("p", "default", "10.0.0.0/24");
 
-        PoolEntry entry = created(catalogue.apply(new CreatePool(spec)));
+        PoolEntry entry = created(catalogue.apply(new CreatePool(spec, List.of())));
 
         assertThat(entry).isEqualTo(new PoolEntry(spec, 1, PoolPlacement.segment(42, "p", 2)));
         byte[] row = catalogue.rows.get(CatalogueKeys.entry(1));
@@ -102,21 +104,24 @@ class CatalogueEngineTest {
     void create_samePoolAgain_answersItsEntry() {
         PoolSpec spec = spec("p", "default", "10.0.0.0/24");
 
-        List<Outcome> outcomes = catalogue.applyAll(new CreatePool(spec), new CreatePool(spec));
+        List<Outcome> outcomes = catalogue.applyAll(new CreatePool(spec, List.of()), new CreatePool(spec, List.of()));
 
         PoolEntry entry = created(outcomes.get(0));
         assertThat(outcomes.get(1)).isEqualTo(Accepted.of(false, entry));
-        assertThat(catalogue.apply(new CreatePool(spec))).isEqualTo(Accepted.of(false, entry));
+        assertThat(catalogue.apply(new CreatePool(spec, List.of()))).isEqualTo(Accepted.of(false, entry));
     }
 
     @Test
     void create_sameIdWithAnotherBody_isRejectedNamingTheDifference() {
         PoolSpec spec = spec("p", "default", "10.0.0.0/24");
-        PoolSpec other = new PoolSpec(
-                "p", "default", spec.cidr(), 32, spec.cidr().firstAddress(), List.of(), List.of(), 60, Map.of());
+        PoolSpec other = new PoolSpecBuilder(
+                        "p", "default", spec.cidr(), 32, spec.cidr().firstAddress(), List.of(), List.of(), 60, Map.of())
+                .build();
 
         List<Outcome> outcomes = catalogue.applyAll(
-                new CreatePool(spec), new CreatePool(other), new CreatePool(spec("p", "default", "10.0.1.0/24")));
+                new CreatePool(spec, List.of()),
+                new CreatePool(other, List.of()),
+                new CreatePool(spec("p", "default", "10.0.1.0/24"), List.of()));
 
         assertRejected(outcomes.get(1), Reason.POOL_EXISTS, "different settings: gateway, default_ttl_seconds. Choose");
         assertRejected(outcomes.get(2), Reason.POOL_EXISTS, "different settings: cidr. Choose");
@@ -136,9 +141,9 @@ class CatalogueEngineTest {
         "0.0.0.0/0, ::/0, false",
     })
     void create_overlappingInOneSpace_isRejectedNamingThePool(String first, String second, boolean overlaps) {
-        catalogue.apply(new CreatePool(spec("one", "default", first)));
+        catalogue.apply(new CreatePool(spec("one", "default", first), List.of()));
 
-        Outcome outcome = catalogue.apply(new CreatePool(spec("two", "default", second)));
+        Outcome outcome = catalogue.apply(new CreatePool(spec("two", "default", second), List.of()));
 
         if (overlaps) {
             assertRejected(outcome, Reason.POOL_OVERLAPS, second + " overlaps " + first + " of pool 'one'");
@@ -146,7 +151,7 @@ class CatalogueEngineTest {
         } else {
             assertThat(created(outcome).instance()).isEqualTo(2);
         }
-        assertThat(created(catalogue.apply(new CreatePool(spec("three", "vrf", second))))
+        assertThat(created(catalogue.apply(new CreatePool(spec("three", "vrf", second), List.of())))
                         .spec()
                         .space())
                 .isEqualTo("vrf");
@@ -155,10 +160,10 @@ class CatalogueEngineTest {
     @Test
     void create_poolsOfOneBatch_seeEachOther() {
         List<Outcome> outcomes = catalogue.applyAll(
-                new CreatePool(spec("one", "default", "10.0.0.0/24")),
-                new CreatePool(spec("two", "default", "10.0.0.0/16")),
+                new CreatePool(spec("one", "default", "10.0.0.0/24"), List.of()),
+                new CreatePool(spec("two", "default", "10.0.0.0/16"), List.of()),
                 new RemovePool(1),
-                new CreatePool(spec("two", "default", "10.0.0.0/16")));
+                new CreatePool(spec("two", "default", "10.0.0.0/16"), List.of()));
 
         assertRejected(outcomes.get(1), Reason.POOL_OVERLAPS, "'one'");
         assertThat(created(outcomes.get(3)).instance()).isEqualTo(2);
@@ -173,21 +178,23 @@ class CatalogueEngineTest {
 
     @Test
     void create_poolThatCannotBeCutIntoUnits_isRejected() {
-        PoolSpec spec = new PoolSpec(
-                "p", "default", spec("x", "x", "::/0").cidr(), 64, null, List.of(), List.of(), 0, Map.of());
+        PoolSpec spec = new PoolSpecBuilder(
+                        "p", "default", spec("x", "x", "::/0").cidr(), 64, null, List.of(), List.of(), 0, Map.of())
+                .build();
 
-        assertRejected(catalogue.apply(new CreatePool(spec)), Reason.INVALID_FIELD, "cannot be divided");
+        assertRejected(catalogue.apply(new CreatePool(spec, List.of())), Reason.INVALID_FIELD, "cannot be divided");
     }
 
     @Test
     void remove_poolAndCreateItAgain_isAnotherInstance() {
         PoolSpec spec = spec("p", "default", "10.0.0.0/24");
-        PoolEntry first = created(catalogue.apply(new CreatePool(spec)));
+        PoolEntry first = created(catalogue.apply(new CreatePool(spec, List.of())));
 
         assertThat(catalogue.apply(new RemovePool(1))).isEqualTo(Accepted.of(true, first));
         assertThat(catalogue.apply(new RemovePool(1))).isEqualTo(Accepted.UNCHANGED);
         assertRejected(catalogue.apply(new FindPool("p")), Reason.NO_SUCH_POOL, "Pool 'p' does not exist");
-        assertThat(created(catalogue.apply(new CreatePool(spec))).instance()).isEqualTo(2);
+        assertThat(created(catalogue.apply(new CreatePool(spec, List.of()))).instance())
+                .isEqualTo(2);
         assertThat(catalogue.apply(new RemovePool(1))).isEqualTo(Accepted.UNCHANGED);
         assertThat(catalogue.apply(new FindPool("p"))).isInstanceOf(Accepted.class);
     }
@@ -197,10 +204,10 @@ class CatalogueEngineTest {
         List<Command> many = new ArrayList<>();
         for (int i = 0; i < CatalogueEngine.POOLS_MAX; i++) {
             String cidr = String.format("10.%d.%d.%d/30", i >> 14, i >> 6 & 0xff, (i & 0x3f) << 2);
-            many.add(new CreatePool(spec("p" + i, "default", cidr)));
+            many.add(new CreatePool(spec("p" + i, "default", cidr), List.of()));
         }
         catalogue.applyAt(1, many);
-        CreatePool oneMore = new CreatePool(spec("more", "vrf", "10.0.0.0/8"));
+        CreatePool oneMore = new CreatePool(spec("more", "vrf", "10.0.0.0/8"), List.of());
 
         assertRejected(catalogue.apply(oneMore), Reason.POOL_EXHAUSTED, "The catalogue is full: it has 100000 pools");
         catalogue.apply(new RemovePool(17));
@@ -264,9 +271,9 @@ class CatalogueEngineTest {
         return List.of(
                 new Command.OpenPool(new PoolEntry(spec("p", "default", "10.0.0.0/24"), 1, 1)),
                 new Command.SealPool(1),
-                new Command.Allocate(1, owner, new byte[0], null, null, 0),
-                new Command.Renew(1, owner, 0),
-                new Command.Release(1, owner, null),
+                new Command.Allocate(1, owner, new byte[0], null, null, 0, Attachment.NONE),
+                new Command.Renew(1, owner, 0, 0, Attachment.NONE),
+                new Command.Release(1, owner, null, 0, ""),
                 new Command.Expire(1, new long[] {1}));
     }
 

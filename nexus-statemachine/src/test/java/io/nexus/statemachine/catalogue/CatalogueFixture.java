@@ -14,6 +14,7 @@ import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.PoolSpecBuilder;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.storage.RowUpdate;
 import java.util.ArrayList;
@@ -120,6 +121,6 @@ final class CatalogueFixture {
     static PoolSpec spec(String id, String space, String cidr) {
         Prefix prefix = AddressText.parsePrefix(cidr).get();
         int unitLength = prefix.family() == Family.IPV4 ? 32 : Math.min(prefix.length() + 8, 128);
-        return new PoolSpec(id, space, prefix, unitLength, null, List.of(), List.of(), 0, Map.of());
+        return new PoolSpecBuilder(id, space, prefix, unitLength, null, List.of(), List.of(), 0, Map.of()).build();
     }
 }

@@ -17,6 +17,7 @@ import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.Credential.Kind;
 import io.nexus.statemachine.model.Credential.Limits;
 import io.nexus.statemachine.model.Expiry;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.Invariant.InvariantBrokenException;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.Role;
@@ -84,7 +85,7 @@ final class CredentialRegistryTest {
 
     @Test
     void invalidCredentials_areRejectedWithTheirField() {
-        Limits pool = new Limits(List.of("p"), List.of(), List.of());
+        Limits pool = new Limits(List.of("p"), List.of(), List.of(), Grants.NONE, "");
         List<String> many = IntStream.range(0, 65).mapToObj(i -> "p" + i).toList();
         assertInvalid(key("", 1), "name");
         assertInvalid(key("config-1", 1), "name");
@@ -94,8 +95,8 @@ final class CredentialRegistryTest {
         assertInvalid(credential("a", Kind.NETWORK, Role.BNG, "2001:DB8::/32"), "networks");
         assertInvalid(credential("a", Kind.NETWORK, Role.ADMIN, "10.0.0.0/8"), "role");
         assertInvalid(limited(Role.ADMIN, pool), "role");
-        assertInvalid(limited(Role.BNG, new Limits(many, List.of(), List.of())), "pools");
-        assertInvalid(limited(Role.BNG, new Limits(List.of(), List.of(""), List.of())), "spaces");
+        assertInvalid(limited(Role.BNG, new Limits(many, List.of(), List.of(), Grants.NONE, "")), "pools");
+        assertInvalid(limited(Role.BNG, new Limits(List.of(), List.of(""), List.of(), Grants.NONE, "")), "spaces");
     }
 
     @Test

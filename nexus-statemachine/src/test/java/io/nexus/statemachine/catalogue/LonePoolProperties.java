@@ -107,7 +107,7 @@ class LonePoolProperties {
         PoolSpec other = made.spec().withReplicas(0);
 
         assertThat(reason(new Command.UpdatePool(made.instance(), 0, other))).isEqualTo(Reason.INVALID_FIELD);
-        assertThat(((Rejected) catalogue.apply(new Command.CreatePool(other))).detail())
+        assertThat(((Rejected) catalogue.apply(new Command.CreatePool(other, List.of()))).detail())
                 .contains("different settings: replicas");
     }
 

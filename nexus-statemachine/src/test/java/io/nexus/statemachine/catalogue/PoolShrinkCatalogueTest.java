@@ -13,6 +13,7 @@ import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.PoolSpecBuilder;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
 import java.util.List;
@@ -33,7 +34,7 @@ class PoolShrinkCatalogueTest {
         List<AddressRange> ranges = List.of(exclusions).stream()
                 .map(text -> AddressRange.parse(text).get())
                 .toList();
-        return new PoolSpec(id, "default", prefix(cidr), 32, null, ranges, List.of(), 0, Map.of());
+        return new PoolSpecBuilder(id, "default", prefix(cidr), 32, null, ranges, List.of(), 0, Map.of()).build();
     }
 
     private PoolEntry entry(Command command) {
@@ -52,9 +53,10 @@ class PoolShrinkCatalogueTest {
 
     @Test
     void range_isThePoolsUntilItsSegmentSaysThatItIsEmpty() {
-        PoolEntry pool = entry(new CreatePool(spec("p", "10.0.0.0/24", "10.0.0.5", "10.0.0.120-10.0.0.130")));
+        PoolEntry pool =
+                entry(new CreatePool(spec("p", "10.0.0.0/24", "10.0.0.5", "10.0.0.120-10.0.0.130"), List.of()));
         PoolEntry shrinking = entry(update(pool, pool.spec().shrinkingTo(UPPER)));
-        refused(new CreatePool(spec("q", "10.0.0.0/25")), Reason.POOL_OVERLAPS);
+        refused(new CreatePool(spec("q", "10.0.0.0/25"), List.of()), Reason.POOL_OVERLAPS);
         refused(new ShrinkPool(pool.instance(), pool.revision()), Reason.POOL_CHANGED);
         ShrinkPool end = new ShrinkPool(shrinking.instance(), shrinking.revision());
         PoolEntry shrunk = entry(end);
@@ -62,13 +64,13 @@ class PoolShrinkCatalogueTest {
         assertThat(shrunk.spec().exclusions())
                 .containsExactly(AddressRange.parse("10.0.0.128-10.0.0.130").get());
         refused(end, Reason.POOL_CHANGED);
-        entry(new CreatePool(spec("q", "10.0.0.0/25")));
+        entry(new CreatePool(spec("q", "10.0.0.0/25"), List.of()));
         refused(update(shrunk, spec("p", "10.0.0.0/24")), Reason.POOL_OVERLAPS);
     }
 
     @Test
     void calledOff_itDoesNotEnd() {
-        PoolEntry pool = entry(new CreatePool(spec("p", "10.0.0.0/24")));
+        PoolEntry pool = entry(new CreatePool(spec("p", "10.0.0.0/24"), List.of()));
         PoolEntry shrinking = entry(update(pool, pool.spec().shrinkingTo(UPPER)));
         PoolEntry again = entry(update(shrinking, spec("p", "10.0.0.0/24")));
         refused(new ShrinkPool(shrinking.instance(), shrinking.revision()), Reason.POOL_CHANGED);
@@ -78,7 +80,7 @@ class PoolShrinkCatalogueTest {
 
     @Test
     void whatIsNoPart_isRefused() {
-        PoolEntry pool = entry(new CreatePool(spec("p", "10.0.0.0/24")));
+        PoolEntry pool = entry(new CreatePool(spec("p", "10.0.0.0/24"), List.of()));
         refused(update(pool, pool.spec().shrinkingTo(prefix("10.0.1.0/25"))), Reason.INVALID_FIELD);
         refused(update(pool, pool.spec().shrinkingTo(pool.spec().cidr())), Reason.INVALID_FIELD);
         refused(update(pool, spec("p", "10.0.0.0/25")), Reason.INVALID_FIELD);

@@ -97,15 +97,16 @@ class RebuildingTest {
 
     @Test
     void aRebuiltCatalogue_givesNoNumberTwice() {
-        PoolEntry known =
-                ((Accepted) catalogue.apply(new Command.CreatePool(spec("p", "default", "10.0.0.0/24")))).pool();
+        PoolEntry known = ((Accepted)
+                        catalogue.apply(new Command.CreatePool(spec("p", "default", "10.0.0.0/24"), List.of())))
+                .pool();
         assertThat(catalogue.apply(new Command.BeginIncarnation(incarnation(0, 2, 5, "n2"))))
                 .isEqualTo(Accepted.CHANGED);
         assertThat(plan().votersBySegment().get(0)).containsExactly("n2");
         assertThat(catalogue.apply(new Command.BeginIncarnation(incarnation(0, 2, 5, "n2"))))
                 .isEqualTo(Accepted.UNCHANGED);
 
-        Command create = new Command.CreatePool(spec("q", "default", "10.1.0.0/24"));
+        Command create = new Command.CreatePool(spec("q", "default", "10.1.0.0/24"), List.of());
         assertThat(reason(create)).isEqualTo(Reason.SEGMENT_RECOVERING);
 
         PoolEntry lost = new PoolEntry(spec("lost", "default", "10.2.0.0/24"), 7, 2);
@@ -124,9 +125,9 @@ class RebuildingTest {
     /** The copy is from before a pool was deleted and others got its name and its room. */
     @Test
     void aRebuiltCatalogue_hearsThatPoolsHaveTakenThePlacesOfDeletedOnes() {
-        PoolEntry homes = pool(new Command.CreatePool(spec("homes", "default", "10.0.0.0/24")));
-        PoolEntry offices = pool(new Command.CreatePool(spec("offices", "default", "10.0.1.0/24")));
-        PoolEntry stays = pool(new Command.CreatePool(spec("stays", "default", "10.0.2.0/24")));
+        PoolEntry homes = pool(new Command.CreatePool(spec("homes", "default", "10.0.0.0/24"), List.of()));
+        PoolEntry offices = pool(new Command.CreatePool(spec("offices", "default", "10.0.1.0/24"), List.of()));
+        PoolEntry stays = pool(new Command.CreatePool(spec("stays", "default", "10.0.2.0/24"), List.of()));
         catalogue.apply(new Command.BeginIncarnation(incarnation(0, 2, 5, "n2")));
 
         PoolEntry again = new PoolEntry(spec("homes", "default", "10.0.0.0/23"), 7, 2);
@@ -146,10 +147,10 @@ class RebuildingTest {
     /** Where the deleted pool has the higher number, only the revision says that the copy is from before. */
     @Test
     void aRebuiltCatalogue_hearsThatPoolsHaveGrownIntoThePlacesOfDeletedOnes() {
-        PoolEntry lower = pool(new Command.CreatePool(spec("lower", "default", "10.0.1.0/24")));
-        PoolEntry grows = pool(new Command.CreatePool(spec("grows", "default", "10.0.0.0/24")));
-        PoolEntry higher = pool(new Command.CreatePool(spec("higher", "default", "10.0.2.0/23")));
-        PoolEntry aside = pool(new Command.CreatePool(spec("aside", "default", "10.0.4.0/24")));
+        PoolEntry lower = pool(new Command.CreatePool(spec("lower", "default", "10.0.1.0/24"), List.of()));
+        PoolEntry grows = pool(new Command.CreatePool(spec("grows", "default", "10.0.0.0/24"), List.of()));
+        PoolEntry higher = pool(new Command.CreatePool(spec("higher", "default", "10.0.2.0/23"), List.of()));
+        PoolEntry aside = pool(new Command.CreatePool(spec("aside", "default", "10.0.4.0/24"), List.of()));
         catalogue.apply(new Command.BeginIncarnation(incarnation(0, 2, 5, "n2")));
 
         PoolEntry grown = grows.changed(spec("grows", "default", "10.0.0.0/22").after(grows.spec()));
@@ -170,8 +171,8 @@ class RebuildingTest {
     /** The pools are told in any order, and each of them has what another one had before. */
     @Test
     void aRebuiltCatalogue_hearsThatPoolsHaveShrunk_andWhatIsInTheRest() {
-        PoolEntry wide = pool(new Command.CreatePool(spec("wide", "default", "10.0.0.0/23")));
-        PoolEntry next = pool(new Command.CreatePool(spec("next", "default", "10.0.2.0/24")));
+        PoolEntry wide = pool(new Command.CreatePool(spec("wide", "default", "10.0.0.0/23"), List.of()));
+        PoolEntry next = pool(new Command.CreatePool(spec("next", "default", "10.0.2.0/24"), List.of()));
         catalogue.apply(new Command.BeginIncarnation(incarnation(0, 2, 5, "n2")));
 
         PoolEntry shrinking = wide.changed(wide.spec().shrinkingTo(prefix("10.0.0.0/24")));
@@ -189,7 +190,7 @@ class RebuildingTest {
     /** The catalogue knows that the pool shrinks, and not that its segment has done it. */
     @Test
     void aRebuiltCatalogue_hearsThatASegmentHasShrunkAPool() {
-        PoolEntry wide = pool(new Command.CreatePool(spec("wide", "default", "10.0.0.0/23")));
+        PoolEntry wide = pool(new Command.CreatePool(spec("wide", "default", "10.0.0.0/23"), List.of()));
         PoolEntry shrinking =
                 pool(new Command.UpdatePool(wide.instance(), 0, wide.spec().shrinkingTo(prefix("10.0.0.0/24"))));
         catalogue.apply(new Command.BeginIncarnation(incarnation(0, 2, 5, "n2")));
@@ -202,8 +203,8 @@ class RebuildingTest {
     /** Which pool is in whose place can only be said of all together: a page alone would take a living one for deleted. */
     @Test
     void aRebuiltCatalogue_hearsOfManyPoolsInPages_whichCountTogether() {
-        PoolEntry wide = pool(new Command.CreatePool(spec("wide", "default", "10.0.0.0/23")));
-        PoolEntry gone = pool(new Command.CreatePool(spec("gone", "default", "10.0.2.0/24")));
+        PoolEntry wide = pool(new Command.CreatePool(spec("wide", "default", "10.0.0.0/23"), List.of()));
+        PoolEntry gone = pool(new Command.CreatePool(spec("gone", "default", "10.0.2.0/24"), List.of()));
         catalogue.apply(new Command.BeginIncarnation(incarnation(0, 2, 5, "n2")));
         PoolEntry moved = new PoolEntry(spec("moved", "default", "10.0.1.0/24"), 7, 2);
         PoolEntry instead = new PoolEntry(spec("instead", "default", "10.0.2.0/24"), 8, 2);
@@ -218,7 +219,7 @@ class RebuildingTest {
         assertThat(catalogue.apply(page(2, 1, 2, moved, instead)))
                 .as("repeated")
                 .isEqualTo(Accepted.CHANGED);
-        assertThat(reason(new Command.CreatePool(spec("q", "default", "10.1.0.0/24"))))
+        assertThat(reason(new Command.CreatePool(spec("q", "default", "10.1.0.0/24"), List.of())))
                 .isEqualTo(Reason.SEGMENT_RECOVERING);
         assertThat(catalogue.apply(page(2, 2, 2, shrunk))).isEqualTo(Accepted.CHANGED);
 

@@ -16,6 +16,7 @@ import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.Incarnation;
 import io.nexus.statemachine.model.IspSpec;
+import io.nexus.statemachine.model.LoginPolicy;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import java.util.List;
@@ -36,7 +37,7 @@ final class RebuiltBooksTest {
     }
 
     private PoolEntry create(String id, String cidr) {
-        Command command = new Command.CreatePool(CatalogueFixture.spec(id, "default", cidr));
+        Command command = new Command.CreatePool(CatalogueFixture.spec(id, "default", cidr), List.of());
         return Objects.requireNonNull(((Accepted) catalogue.apply(command)).pool());
     }
 
@@ -45,7 +46,7 @@ final class RebuiltBooksTest {
     }
 
     private void isp(String id, String... pools) {
-        IspSpec spec = new IspSpec(id, "", "", List.of(pools), List.of(), Map.of());
+        IspSpec spec = new IspSpec(id, "", "", List.of(pools), List.of(), Map.of(), LoginPolicy.DEFAULT);
         assertThat(catalogue.apply(new PutIsp(spec, 0))).isInstanceOf(IspAccepted.class);
     }
 

@@ -8,7 +8,7 @@ import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Accepted;
 import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.model.AddressText;
-import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.PoolSpecBuilder;
 import io.nexus.statemachine.model.Reason;
 import java.util.List;
 import java.util.Map;
@@ -22,16 +22,19 @@ class RecentCreationsTest {
 
     private static CreatePool create(int number) {
         String cidr = "10.0." + number + ".0/24";
-        return new CreatePool(new PoolSpec(
-                "p" + number,
-                "default",
-                AddressText.parsePrefix(cidr).get(),
-                32,
-                null,
-                List.of(),
-                List.of(),
-                0,
-                Map.of()));
+        return new CreatePool(
+                new PoolSpecBuilder(
+                                "p" + number,
+                                "default",
+                                AddressText.parsePrefix(cidr).get(),
+                                32,
+                                null,
+                                List.of(),
+                                List.of(),
+                                0,
+                                Map.of())
+                        .build(),
+                List.of());
     }
 
     @Test

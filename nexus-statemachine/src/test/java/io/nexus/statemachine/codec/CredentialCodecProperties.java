@@ -52,7 +52,7 @@ final class CredentialCodecProperties {
 
     @Test
     void row_keepsItsStoredFormat() {
-        Credential.Limits limits = new Credential.Limits(List.of("p"), List.of("s"), List.of("i"));
+        Credential.Limits limits = new Credential.Limits(List.of("p"), List.of("s"), List.of("i"), Grants.NONE, "");
         Credential credential =
                 new Credential("a", Credential.Kind.CERTIFICATE, List.of("c"), Role.PROVISIONER, limits, 4, 5, 6, 7);
         byte[] row = HexFormat.of().parseHex("010161020101630301017001017301016904050607");

@@ -21,7 +21,7 @@ final class DedupCodecTest {
 
     @Test
     void command() {
-        Command command = new Retry(new Once(new Pin(List.of(-1L)), -2), 5);
+        Command command = new Retry(new Once(new Pin(List.of(-1L)), -2), 5, 0);
         byte[] bytes = HEX.parseHex("02" + "4705" + "46fffffffe" + "4801ffffffffffffffff");
 
         assertThat(CommandCodec.encode(command)).isEqualTo(bytes);

@@ -25,10 +25,12 @@ import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.PoolSpecBuilder;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Prospect;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.ReplicaMove;
+import io.nexus.statemachine.model.Stage;
 import io.nexus.statemachine.rows.BlockRow;
 import io.nexus.statemachine.rows.BlockSummaryRow;
 import java.io.IOException;
@@ -55,16 +57,17 @@ class GoldenCodecTest {
     private static final byte[] MAC = {2, 0, 0, 0, 0, 7};
     private static final Identity WALTER = new Identity("walter", new byte[] {0, 3}, -1);
     private static final NodeEntry NODE = new NodeEntry("n1", "one", "h:9002", "h:9003", "h:9000", "h:9001");
-    private static final PoolSpec SPEC = new PoolSpec(
-            "p4",
-            "default",
-            prefix("100.64.0.0/16"),
-            32,
-            prefix("100.64.0.1/32"),
-            List.of(AddressRange.parse("100.64.9.0/24").get()),
-            List.of(prefix("2001:db8::53/128")),
-            3600,
-            Map.of("b", "2", "a", "1"));
+    private static final PoolSpec SPEC = new PoolSpecBuilder(
+                    "p4",
+                    "default",
+                    prefix("100.64.0.0/16"),
+                    32,
+                    prefix("100.64.0.1/32"),
+                    List.of(AddressRange.parse("100.64.9.0/24").get()),
+                    List.of(prefix("2001:db8::53/128")),
+                    3600,
+                    Map.of("b", "2", "a", "1"))
+            .build();
     private static final PoolEntry ENTRY = new PoolEntry(SPEC, 5, 12);
     private static final ClusterPlan PLAN =
             new ClusterPlan(3, "c1", List.of(NODE), 2, -2, 1, 150, List.of(List.of("n1"), List.of("n1"), List.of()));
@@ -83,7 +86,9 @@ class GoldenCodecTest {
             3,
             1,
             77,
-            -2);
+            -2,
+            Stage.ACTIVE,
+            Attachment.NONE);
 
     @ParameterizedTest
     @CsvSource(
@@ -147,42 +152,47 @@ class GoldenCodecTest {
         Identity plain = Identity.of("w");
         samples.add(command("open-pool", new Command.OpenPool(ENTRY)));
         samples.add(command("seal-pool", new Command.SealPool(5)));
-        samples.add(command("allocate-any", new Command.Allocate(5, WALTER, MAC, null, null, 0)));
+        samples.add(command("allocate-any", new Command.Allocate(5, WALTER, MAC, null, null, 0, Attachment.NONE)));
         Prefix wanted = prefix("100.64.0.9/32");
-        samples.add(
-                command("allocate-this", new Command.Allocate(5, plain, new byte[0], wanted, AllocType.STICKY, 3600)));
-        samples.add(command("renew", new Command.Renew(5, WALTER, 60)));
-        samples.add(command("release-all", new Command.Release(5, plain, null)));
-        samples.add(command("release-this", new Command.Release(5, WALTER, prefix("2001:db8::/56"))));
-        samples.add(command("renew-generation", new Command.Renew(5, WALTER, 60, 3)));
-        samples.add(command("release-generation", new Command.Release(5, plain, null, 3)));
-        samples.add(command("release-this-generation", new Command.Release(5, plain, wanted, 0x7fff_ffff)));
+        samples.add(command(
+                "allocate-this",
+                new Command.Allocate(5, plain, new byte[0], wanted, AllocType.STICKY, 3600, Attachment.NONE)));
+        samples.add(command("renew", new Command.Renew(5, WALTER, 60, 0, Attachment.NONE)));
+        samples.add(command("release-all", new Command.Release(5, plain, null, 0, "")));
+        samples.add(command("release-this", new Command.Release(5, WALTER, prefix("2001:db8::/56"), 0, "")));
+        samples.add(command("renew-generation", new Command.Renew(5, WALTER, 60, 3, Attachment.NONE)));
+        samples.add(command("release-generation", new Command.Release(5, plain, null, 3, "")));
+        samples.add(command("release-this-generation", new Command.Release(5, plain, wanted, 0x7fff_ffff, "")));
         samples.add(command("expire", new Command.Expire(5, new long[] {0, 0xffff_ffffL})));
         samples.add(command("tick", new Command.Tick()));
         samples.add(command("offer", new Command.Offer(5, WALTER, MAC, wanted, 60, new Attachment("bng-1", "1/3/12"))));
-        samples.add(command("confirm", new Command.Confirm(5, WALTER, null, AllocType.STICKY, 3600)));
+        samples.add(command("confirm", new Command.Confirm(5, WALTER, null, AllocType.STICKY, 3600, Attachment.NONE)));
         samples.add(command("reserve", new Command.Reserve(5, wanted, Claimant.mac(MAC))));
         samples.add(command("unreserve", new Command.Unreserve(5, wanted)));
         samples.add(command("forget-history", new Command.ForgetHistory(5, new long[] {9}, new long[] {300})));
-        samples.add(command("decline", new Command.Decline(5, plain, wanted)));
+        samples.add(command("decline", new Command.Decline(5, plain, wanted, 0, "")));
         samples.add(command("decline-generation", new Command.Decline(5, plain, null, 3, "")));
-        samples.add(command("release-gateway", new Command.ReleaseGateway(5, "bng-1")));
+        samples.add(command(
+                "release-gateway", new Command.ReleaseGateway(5, "bng-1", 0, Command.ReleaseGateway.UNDIVIDED)));
         samples.add(command("finish-release", new Command.FinishRelease(5)));
         samples.add(command("begin-restore", new BeginRestore(ENTRY, false, 7, 6, 300, 80, 0)));
         samples.add(command("begin-restore-history", new BeginRestore(ENTRY, false, 7, 6, 300, 80, 300)));
         Attachment line = new Attachment("bng-1", "1/3/12");
         samples.add(command("renew-attached", new Command.Renew(5, WALTER, 60, 0, line)));
-        samples.add(command("foresee", new Command.DryRun(new Command.Allocate(5, plain, MAC, null, null, 0))));
+        samples.add(command(
+                "foresee", new Command.DryRun(new Command.Allocate(5, plain, MAC, null, null, 0, Attachment.NONE))));
         samples.add(command("confirm-attached", new Command.Confirm(5, plain, wanted, null, 0, line)));
         samples.add(command("release-at", new Command.Release(5, plain, wanted, 3, "bng-1")));
         samples.add(command("decline-at", new Command.Decline(5, plain, null, 0, "bng-1")));
-        samples.add(command("release-idle", new Command.ReleaseGateway(5, "bng-1", 1_700_000_000_000L)));
+        samples.add(command(
+                "release-idle",
+                new Command.ReleaseGateway(5, "bng-1", 1_700_000_000_000L, Command.ReleaseGateway.UNDIVIDED)));
         samples.add(command("release-idle-part", new Command.ReleaseGateway(5, "bng-1", 1_700_000_000_000L, 300)));
     }
 
     private static void addMetaCommands(List<Sample<?>> samples) {
         samples.add(command("found-cluster", new Command.FoundCluster(PLAN)));
-        samples.add(command("create-pool", new Command.CreatePool(SPEC)));
+        samples.add(command("create-pool", new Command.CreatePool(SPEC, List.of())));
         samples.add(command("update-pool", new Command.UpdatePool(5, 1, SPEC)));
         samples.add(command("find-pool", new Command.FindPool("p4")));
         samples.add(command("remove-pool", new Command.RemovePool(5)));
@@ -193,7 +203,7 @@ class GoldenCodecTest {
         samples.add(command("begin-move", new Command.BeginMove(3, 2, "n0", "n1")));
         samples.add(command("advance-move", new Command.AdvanceMove(5, ReplicaMove.Phase.PREPARE, false)));
         samples.add(command("prefer-owner", new Command.PreferOwner(3, 2, "n1")));
-        samples.add(command("create-lone-pool", new Command.CreatePool(SPEC.withReplicas(1))));
+        samples.add(command("create-lone-pool", new Command.CreatePool(SPEC.withReplicas(1), List.of())));
         samples.add(command("create-pool-on", new Command.CreatePool(SPEC.withReplicas(1), List.of("n1", "n2"))));
         PoolSpec shrinking = SPEC.shrinkingTo(prefix("100.64.0.0/18"));
         samples.add(command("shrink-pool-to", new Command.UpdatePool(5, 1, shrinking)));
@@ -205,13 +215,13 @@ class GoldenCodecTest {
 
     private static void addBlocks(List<Sample<?>> samples) {
         Prefix block = prefix("100.64.8.0/24");
-        samples.add(command("bind-block", new BindBlock(5, block, "bng-1")));
+        samples.add(command("bind-block", new BindBlock(5, block, "bng-1", false)));
         samples.add(command("bind-block-pausing", new BindBlock(5, block, "bng-1", true)));
         samples.add(command("release-block", new ReleaseBlocks(5, block, "")));
         samples.add(command("release-blocks-of-bng", new ReleaseBlocks(5, null, "bng-1")));
         samples.add(command(
                 "create-pool-with-blocks",
-                new Command.CreatePool(SPEC.withOptions(SPEC.options().withBlockLength(24)))));
+                new Command.CreatePool(SPEC.withOptions(SPEC.options().withBlockLength(24)), List.of())));
         samples.add(row("block-row", new BlockRow("bng-1", 0, 3, 1), BlockRow::encode, BlockRow::decode));
         samples.add(row("released-block-row", new BlockRow("", 300, 0, 0), BlockRow::encode, BlockRow::decode));
         samples.add(row(
@@ -227,7 +237,8 @@ class GoldenCodecTest {
     }
 
     private static void addBatches(List<Sample<?>> samples) {
-        Envelope allocate = new Envelope(-2, new Command.Allocate(5, Identity.of("w"), MAC, null, null, 0));
+        Envelope allocate =
+                new Envelope(-2, new Command.Allocate(5, Identity.of("w"), MAC, null, null, 0, Attachment.NONE));
         Envelope tick = new Envelope(1, new Command.Tick());
         samples.add(batch("batch", new Batch(1_700_000_000_000L, List.of(allocate, tick))));
         samples.add(batch("batch-empty", new Batch(0, List.of())));

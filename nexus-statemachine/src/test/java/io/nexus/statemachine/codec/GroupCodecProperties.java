@@ -123,6 +123,6 @@ final class GroupCodecProperties {
                 names(random),
                 List.of(model.prefix()),
                 Map.of("Class", model.text(), "Filter-Id", "x"),
-                new LoginPolicy(random.nextBoolean(), random.nextBoolean()));
+                new LoginPolicy(random.nextBoolean(), random.nextBoolean(), false));
     }
 }

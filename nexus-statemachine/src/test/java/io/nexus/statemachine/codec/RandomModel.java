@@ -30,6 +30,7 @@ import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolExtent;
+import io.nexus.statemachine.model.PoolOptions;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
@@ -38,6 +39,7 @@ import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.ReplicaMove;
 import io.nexus.statemachine.model.Stage;
 import io.nexus.statemachine.model.TableToken;
+import io.nexus.statemachine.model.Thresholds;
 import io.nexus.statemachine.model.UnplacedSessions;
 import java.util.ArrayList;
 import java.util.List;
@@ -170,7 +172,13 @@ public final class RandomModel {
                         attachment());
             case 26 ->
                 new Command.DryRun(new Command.Allocate(
-                        count(), identity(), mac(), maybe(this::prefix), maybe(this::allocType), number()));
+                        count(),
+                        identity(),
+                        mac(),
+                        maybe(this::prefix),
+                        maybe(this::allocType),
+                        number(),
+                        Attachment.NONE));
             case 3 -> new Command.Renew(count(), identity(), number(), generation(), attachment());
             case 4 -> new Command.Release(count(), identity(), maybe(this::prefix), generation(), text());
             case 5 ->
@@ -202,8 +210,9 @@ public final class RandomModel {
             case 23 -> new Command.PreferOwner(number(), count(), text());
             case 24 ->
                 switch (random.nextInt(3)) {
-                    case 0 -> new Command.ReleaseGateway(count(), text());
-                    case 1 -> new Command.ReleaseGateway(count(), text(), 1 + number() / 2);
+                    case 0 -> new Command.ReleaseGateway(count(), text(), 0, Command.ReleaseGateway.UNDIVIDED);
+                    case 1 ->
+                        new Command.ReleaseGateway(count(), text(), 1 + number() / 2, Command.ReleaseGateway.UNDIVIDED);
                     default -> new Command.ReleaseGateway(count(), text(), 1 + number() / 2, number());
                 };
             case 25 -> new Command.FinishRelease(count());
@@ -258,7 +267,7 @@ public final class RandomModel {
     }
 
     public PoolEntry poolEntry() {
-        return new PoolEntry(poolSpec(), count(), random.nextInt(65), count());
+        return new PoolEntry(poolSpec(), count(), random.nextInt(65), count(), false);
     }
 
     public PoolSpec poolSpec() {
@@ -280,7 +289,8 @@ public final class RandomModel {
                 poolTerms(),
                 prefix(),
                 random.nextInt(2),
-                random.nextBoolean() ? PoolExtent.of(cidr) : new PoolExtent(prefix(), maybe(this::prefix)));
+                random.nextBoolean() ? PoolExtent.of(cidr) : new PoolExtent(prefix(), maybe(this::prefix)),
+                PoolOptions.DEFAULT);
         return random.nextInt(4) == 0
                 ? spec.withOptions(spec.options().withBlockLength(count()).withSharedRange(maybe(this::range)))
                 : spec;
@@ -296,7 +306,8 @@ public final class RandomModel {
                 Math.max(1, number()),
                 count(),
                 number(),
-                random.nextBoolean());
+                random.nextBoolean(),
+                Thresholds.NONE);
     }
 
     public ClusterPlan clusterPlan() {

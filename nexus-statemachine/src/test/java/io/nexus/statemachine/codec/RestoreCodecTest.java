@@ -18,8 +18,9 @@ import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.IspEntry;
 import io.nexus.statemachine.model.IspSpec;
 import io.nexus.statemachine.model.LeftOut;
+import io.nexus.statemachine.model.LoginPolicy;
 import io.nexus.statemachine.model.PoolEntry;
-import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.PoolSpecBuilder;
 import io.nexus.statemachine.model.Restoration;
 import io.nexus.statemachine.model.Restoration.Stage;
 import io.nexus.statemachine.rows.RestorationRow;
@@ -31,19 +32,21 @@ import org.junit.jupiter.api.Test;
 
 class RestoreCodecTest {
     private static final PoolEntry POOL = new PoolEntry(
-            new PoolSpec(
-                    "p",
-                    "default",
-                    AddressText.parsePrefix("10.0.0.0/28").get(),
-                    32,
-                    null,
-                    List.of(),
-                    List.of(),
-                    0,
-                    Map.of()),
+            new PoolSpecBuilder(
+                            "p",
+                            "default",
+                            AddressText.parsePrefix("10.0.0.0/28").get(),
+                            32,
+                            null,
+                            List.of(),
+                            List.of(),
+                            0,
+                            Map.of())
+                    .build(),
             5,
             3,
-            2);
+            2,
+            false);
 
     private static String hex(byte[] bytes) {
         return HexFormat.of().formatHex(bytes);
@@ -66,7 +69,8 @@ class RestoreCodecTest {
         keeps(
                 new RestoreGroup(group),
                 "021e05" + hex(GroupEntryCodec.encode(group)).substring(2));
-        IspEntry isp = new IspEntry(new IspSpec("i", "", "", List.of("p"), List.of(), Map.of()), 7);
+        IspEntry isp =
+                new IspEntry(new IspSpec("i", "", "", List.of("p"), List.of(), Map.of(), LoginPolicy.DEFAULT), 7);
         keeps(new RestoreIsp(isp), "021e06" + hex(IspEntryCodec.encode(isp)).substring(2));
         keeps(new NoteRecords(9, true), "021e07000000000000000901");
     }

@@ -40,6 +40,7 @@ import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionTiming;
 import io.nexus.statemachine.model.StaticOrigin;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.AllocationRowBuilder;
 import io.nexus.statemachine.rows.RowKeys;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -58,7 +59,7 @@ final class SessionCodecTest {
     private static final LeaseUsage.Binding BINDING = new LeaseUsage.Binding(LINE, 2, true, 3, 4);
     private static final String BINDING_BYTES = LINE_BYTES + "020103" + "00000004";
     private static final AllocationRow PLAIN =
-            new AllocationRow(AllocType.SESSION, 1, 0, 0, 0, Identity.of("u"), new byte[0], 1, 1, 9);
+            new AllocationRowBuilder(AllocType.SESSION, 1, 0, 0, 0, Identity.of("u"), new byte[0], 1, 1, 9).build();
     private static final LeaseUsage USAGE = new LeaseUsage(
             BINDING,
             List.of(
@@ -79,9 +80,11 @@ final class SessionCodecTest {
 
     @Test
     void login() {
-        Command step = new Command.Allocate(1, Identity.of("u"), new byte[0], null, null, 9);
+        Command step = new Command.Allocate(1, Identity.of("u"), new byte[0], null, null, 9, Attachment.NONE);
         assertBytes(
-                new SessionCommand.Login(step, new LoginAttempt(BINDING, BNG, "i", 5, 6, 9, true)),
+                new SessionCommand.Login(
+                        step,
+                        new LoginAttempt(BINDING, BNG, "i", 5, 6, 9, true, FeatureLevel.LEVEL_1, false, List.of())),
                 "64" + BINDING_BYTES + BNG_BYTES + "0169" + "0000000000000005" + "0000000000000006" + "0901"
                         + HEX.formatHex(CommandCodec.encode(step)).substring(2));
         assertBytes(new SessionCommand.RollBackLogin(1, "u", 6), "65" + "01" + "0175" + "0000000000000006");
@@ -100,7 +103,8 @@ final class SessionCodecTest {
                 5,
                 2,
                 7,
-                8);
+                8,
+                null);
         assertBytes(
                 new SessionCommand.Report(1, report, List.of(), -1, true, false, 9),
                 "6601" + "09" + "0175" + BNG_BYTES + LINE_BYTES + "01670163" + "01690170" + "0000000000000005" + "0207"
@@ -110,7 +114,7 @@ final class SessionCodecTest {
     @Test
     void restart() {
         assertBytes(new SessionCommand.FindBngs(1, BNG), "6701" + BNG_BYTES);
-        assertBytes(new SessionCommand.EndBngSessions(1, BNG, true, 7, 8), "6801" + BNG_BYTES + "010708");
+        assertBytes(new SessionCommand.EndBngSessions(1, BNG, true, 7, 8, 0, false), "6801" + BNG_BYTES + "010708");
     }
 
     @Test
@@ -118,10 +122,11 @@ final class SessionCodecTest {
         Prefix address = AddressText.parseAddress("10.0.0.1").get();
         AddressConflict.Party party = new AddressConflict.Party("u", "n", "i");
         Outcome reported = new Outcome.Reported(
-                List.of(new LeaseMatch("u", BINDING, 5, true, false)),
+                List.of(new LeaseMatch("u", BINDING, 5, true, false, false)),
                 List.of(new AddressConflict(address, party, new AddressConflict.Party("v", "", ""))),
                 true,
-                Outcome.Rejected.because(Reason.ADDRESS_TAKEN, "taken"));
+                Outcome.Rejected.because(Reason.ADDRESS_TAKEN, "taken"),
+                null);
         for (Outcome outcome : List.of(reported, new Outcome.BngsFound(List.of(BNG)))) {
             assertThat(OutcomeCodec.decode(ByteBuffer.wrap(OutcomeCodec.encode(outcome))))
                     .isEqualTo(outcome);
@@ -147,7 +152,7 @@ final class SessionCodecTest {
 
     @Test
     void renewal_needsLevelFive() {
-        Command step = new Command.Allocate(1, Identity.of("u"), new byte[0], null, null, 9);
+        Command step = new Command.Allocate(1, Identity.of("u"), new byte[0], null, null, 9, Attachment.NONE);
         Command renewal = new SessionCommand.Login(
                 step, new LoginAttempt(BINDING, BNG, "", 5, 6, 9, true, FeatureLevel.LEVEL_4, false, List.of("i")));
 
@@ -160,10 +165,11 @@ final class SessionCodecTest {
 
     @Test
     void loginAndReportOfLevelThree() {
-        Command step = new Command.Allocate(1, Identity.of("u"), new byte[0], null, null, 9);
+        Command step = new Command.Allocate(1, Identity.of("u"), new byte[0], null, null, 9, Attachment.NONE);
         assertBytes(
                 new SessionCommand.Login(
-                        step, new LoginAttempt(BINDING, BNG, "i", 5, 6, 9, true, FeatureLevel.LEVEL_3)),
+                        step,
+                        new LoginAttempt(BINDING, BNG, "i", 5, 6, 9, true, FeatureLevel.LEVEL_3, false, List.of())),
                 "74" + BINDING_BYTES + BNG_BYTES + "0169" + "0000000000000005" + "0000000000000006" + "0901"
                         + HEX.formatHex(CommandCodec.encode(step)).substring(2));
         ReportTiming timing = new ReportTiming(3, 4, true, FeatureLevel.LEVEL_3).via("n", true);
@@ -240,7 +246,8 @@ final class SessionCodecTest {
         assertBytes(new ExpiryCommand.SetClockOffset(-1, 2), "820102");
         assertBytes(new LearningCommand.End(1, true), "7e0101");
         Prefix address = AddressText.parsePrefix("10.0.0.5/32").get();
-        Command.Allocate allocate = new Command.Allocate(1, Identity.of("a"), new byte[0], address, null, 60);
+        Command.Allocate allocate =
+                new Command.Allocate(1, Identity.of("a"), new byte[0], address, null, 60, Attachment.NONE);
         assertBytes(
                 new ImportAllocation(allocate, true),
                 "8e" + HEX.formatHex(CommandCodec.encode(allocate)).substring(4) + "01");

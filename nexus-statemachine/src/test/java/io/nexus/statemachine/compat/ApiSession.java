@@ -166,7 +166,9 @@ final class ApiSession implements Cloneable {
 
     /** Releases all leases of the session's BNG. */
     void releaseGateway() {
-        script.apply(new ClaimCommand.Call(new Command.ReleaseGateway(pool.instance(), gateway)));
+        script.apply(new ClaimCommand.Call(
+                new Command.ReleaseGateway(pool.instance(), gateway, 0, Command.ReleaseGateway.UNDIVIDED),
+                ClaimCommand.Caller.PLAIN));
     }
 
     /** Returns the session in the form in which a reclaim and a table state it. */

@@ -39,34 +39,34 @@ final class BlockScript {
     void run() {
         PoolEntry entry = new PoolEntry(withBlocks(pool("p", "10.0.0.0/24"), 28), POOL, SEGMENT);
         script.accept(new Command.OpenPool(entry));
-        script.accept(new BindBlock(POOL, FIRST, "bng-1"));
+        script.accept(new BindBlock(POOL, FIRST, "bng-1", false));
         script.accept(new Command.Allocate(
                 POOL, Identity.of("jane"), new byte[0], null, null, 600, new Attachment("bng-2", "")));
         script.accept(new Command.OpenPool(new PoolEntry(pool("q", "10.0.1.0/24"), POOL_WITHOUT_BLOCKS, SEGMENT)));
 
-        script.reject(new BindBlock(POOL_WITHOUT_BLOCKS, FIRST, "bng-1"));
-        script.reject(new BindBlock(POOL, SECOND, ""));
-        script.reject(new BindBlock(POOL, prefix("10.0.0.0/27"), "bng-1"));
-        script.reject(new BindBlock(POOL, FIRST, "bng-2"));
+        script.reject(new BindBlock(POOL_WITHOUT_BLOCKS, FIRST, "bng-1", false));
+        script.reject(new BindBlock(POOL, SECOND, "", false));
+        script.reject(new BindBlock(POOL, prefix("10.0.0.0/27"), "bng-1", false));
+        script.reject(new BindBlock(POOL, FIRST, "bng-2", false));
         script.accept(new ReleaseBlocks(POOL, FIRST, "bng-1"));
-        script.reject(new BindBlock(POOL, FIRST, "bng-2"));
+        script.reject(new BindBlock(POOL, FIRST, "bng-2", false));
         script.reject(new BindBlock(POOL, FIRST, "bng-2", true));
 
         script.accept(new ReleaseBlocks(POOL, null, ""));
-        script.reject(new BindBlock(POOL, prefix("10.0.0.128/28"), "bng-1"));
+        script.reject(new BindBlock(POOL, prefix("10.0.0.128/28"), "bng-1", false));
         script.accept(new BindBlock(POOL, prefix("10.0.0.128/28"), "bng-1", true));
         script.advanceClock(BlockLayout.REST_MILLIS);
-        script.accept(new BindBlock(POOL, FIRST, "bng-2"));
+        script.accept(new BindBlock(POOL, FIRST, "bng-2", false));
         script.accept(new Command.OpenPool(entry.changed(withBlocks(entry.spec(), 26))));
 
         script.advanceClock(BlockLayout.REST_MILLIS);
-        Command bind = new BindBlock(POOL, prefix("10.0.0.64/26"), "bng-1");
+        Command bind = new BindBlock(POOL, prefix("10.0.0.64/26"), "bng-1", false);
         for (Command command : List.of(bind, new ReleaseBlocks(POOL, null, "bng-1"))) {
             script.accept(new DedupCommand.Once(command, 7));
             script.repeatLast();
             script.accept(DedupCommand.Retry.of(command, 1));
         }
-        script.reject(new BindBlock(POOL, FIRST, "g".repeat(Attachment.GATEWAY_BYTES_MAX + 1)));
+        script.reject(new BindBlock(POOL, FIRST, "g".repeat(Attachment.GATEWAY_BYTES_MAX + 1), false));
         script.reject(new ReleaseBlocks(POOL, FIRST, ""));
         script.apply(new ReleaseBlocks(UNKNOWN_POOL, null, ""));
     }
@@ -76,10 +76,10 @@ final class BlockScript {
         script.accept(new Command.OpenPool(new PoolEntry(withBlocks(pool("p", "10.0.0.0/17"), 30), POOL, SEGMENT)));
         script.acceptMany(
                 ReleaseBlocks.BLOCKS_MAX + 1,
-                i -> new BindBlock(POOL, new Prefix(Family.IPV4, 0, 0x0a00_0000 + 4L * i, 30), "bng-1"));
+                i -> new BindBlock(POOL, new Prefix(Family.IPV4, 0, 0x0a00_0000 + 4L * i, 30), "bng-1", false));
         script.accept(new ReleaseBlocks(POOL, null, "bng-1"));
         script.advanceClock(59_999); // the rejection rounds the remaining time up
-        script.reject(new BindBlock(POOL, prefix("10.0.0.0/30"), "bng-2"));
+        script.reject(new BindBlock(POOL, prefix("10.0.0.0/30"), "bng-2", false));
     }
 
     /** Makes the meta group create, change, restore and recover pools with blocks, at the limits of the block length. */
@@ -98,11 +98,11 @@ final class BlockScript {
     }
 
     private void createAndChange(PoolSpec spec, int shortest, int longest) {
-        script.reject(new Command.CreatePool(withBlocks(spec, shortest - 1)));
-        int instance = ((Outcome.Accepted) script.accept(new Command.CreatePool(withBlocks(spec, shortest))))
+        script.reject(new Command.CreatePool(withBlocks(spec, shortest - 1), List.of()));
+        int instance = ((Outcome.Accepted) script.accept(new Command.CreatePool(withBlocks(spec, shortest), List.of())))
                 .pool()
                 .instance();
-        script.reject(new Command.CreatePool(withBlocks(spec, longest)));
+        script.reject(new Command.CreatePool(withBlocks(spec, longest), List.of()));
         script.reject(new Command.UpdatePool(instance, 0, withBlocks(spec, longest + 1)));
         script.accept(new Command.UpdatePool(instance, 0, withBlocks(spec, longest)));
         script.accept(new Command.UpdatePool(instance, 1, spec));

@@ -18,11 +18,13 @@ import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.Incarnation;
 import io.nexus.statemachine.model.IspRules;
 import io.nexus.statemachine.model.IspSpec;
+import io.nexus.statemachine.model.LoginPolicy;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolOptions;
 import io.nexus.statemachine.model.PoolRange;
 import io.nexus.statemachine.model.PoolRules;
 import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.PoolSpecBuilder;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.RadiusAttribute;
@@ -67,13 +69,14 @@ final class CatalogueRejections {
         reject(spec.excluding(prefix("10.2.0.1")));
         for (String excluded : List.of("10.2.0.0/30", "10.2.0.1-10.2.0.9")) {
             List<AddressRange> exclusions = List.of(AddressRange.parse(excluded).get());
-            reject(new PoolSpec("b", "default", spec.cidr(), 32, null, exclusions, List.of(), 600, Map.of()));
+            reject(new PoolSpecBuilder("b", "default", spec.cidr(), 32, null, exclusions, List.of(), 600, Map.of())
+                    .build());
         }
         reject(PoolSpecs.withBlocks(spec, 31));
         reject(PoolSpecs.withBlocks(pool("b", "10.1.0.0/31"), 31));
         script.reject(new Command.CreatePool(spec.withReplicas(1), List.of("n9")));
 
-        Command create = new Command.CreatePool(spec);
+        Command create = new Command.CreatePool(spec, List.of());
         PoolEntry deleted = create(spec);
         long firstAttempt = script.lastCommandId();
         script.accept(new Command.RemovePool(deleted.instance()));
@@ -86,7 +89,7 @@ final class CatalogueRejections {
         AddressRange range = AddressRange.parse("2001:db8::10-2001:db8::20").get();
         Prefix address = range.first();
         Prefix cidr = range.coveringPrefix();
-        return new PoolSpec(
+        return new PoolSpecBuilder(
                         "a",
                         "other",
                         cidr,
@@ -95,10 +98,11 @@ final class CatalogueRejections {
                         List.of(AddressRange.of(address)),
                         List.of(address),
                         1,
-                        Map.of("site", "north"),
-                        terms,
-                        cidr,
-                        1)
+                        Map.of("site", "north"))
+                .terms(terms)
+                .origin(cidr)
+                .replicas(1)
+                .build()
                 .withOptions(new PoolOptions(RadiusAttribute.FRAMED_IPV6_ADDRESS, true)
                         .withBlockLength(126)
                         .withSharedRange(range)
@@ -170,7 +174,7 @@ final class CatalogueRejections {
             reject(isp(id, "", List.of()));
         }
         for (String name : List.of("a\nb", "é".repeat(129))) {
-            reject(new IspSpec("j", name, "", List.of(), List.of(), Map.of()));
+            reject(new IspSpec("j", name, "", List.of(), List.of(), Map.of(), LoginPolicy.DEFAULT));
         }
         reject(isp("j", "x".repeat(254), List.of()));
         reject(isp("j", "Upper.example", List.of()));
@@ -178,14 +182,14 @@ final class CatalogueRejections {
         reject(isp("j", "", List.of("a", "a")));
         for (List<Prefix> dns : List.of(
                 Collections.nCopies(PoolRules.DNS_MAX + 1, prefix("192.0.2.1")), List.of(prefix("192.0.2.0/24")))) {
-            reject(new IspSpec("j", "", "", List.of(), dns, Map.of()));
+            reject(new IspSpec("j", "", "", List.of(), dns, Map.of(), LoginPolicy.DEFAULT));
         }
         for (Map<String, String> attributes : List.of(
                 names(IspRules.ATTRIBUTES_MAX + 1).stream().collect(Collectors.toMap(name -> name, name -> name)),
                 Map.of("Filter Id", "basic"),
                 Map.of("Filter-Id", "x".repeat(254)),
                 Map.of("Filter-Id", ""))) {
-            reject(new IspSpec("j", "", "", List.of(), List.of(), attributes));
+            reject(new IspSpec("j", "", "", List.of(), List.of(), attributes, LoginPolicy.DEFAULT));
         }
     }
 
@@ -205,7 +209,7 @@ final class CatalogueRejections {
     }
 
     private PoolEntry create(PoolSpec spec) {
-        return ((Outcome.Accepted) script.accept(new Command.CreatePool(spec))).pool();
+        return ((Outcome.Accepted) script.accept(new Command.CreatePool(spec, List.of()))).pool();
     }
 
     private int createGroup(String id, List<String> pools) {
@@ -214,7 +218,7 @@ final class CatalogueRejections {
     }
 
     private void reject(PoolSpec spec) {
-        script.reject(new Command.CreatePool(spec));
+        script.reject(new Command.CreatePool(spec, List.of()));
     }
 
     private void reject(IspSpec spec) {
@@ -226,7 +230,7 @@ final class CatalogueRejections {
     }
 
     private static IspSpec isp(String id, String realm, List<String> pools) {
-        return new IspSpec(id, "", realm, pools, List.of(), Map.of());
+        return new IspSpec(id, "", realm, pools, List.of(), Map.of(), LoginPolicy.DEFAULT);
     }
 
     private static List<String> names(int count) {

@@ -53,10 +53,10 @@ final class CatalogueScript {
         PoolSpec plain = PoolSpecs.pool(id, network + "0/24");
         Function<String, PoolSpec> with = range -> plain.withOptions(
                 option.apply(plain.options(), AddressRange.parse(range).get()));
-        Command create = new Command.CreatePool(with.apply(network + "128/25"));
+        Command create = new Command.CreatePool(with.apply(network + "128/25"), List.of());
         PoolEntry pool = ((Outcome.Accepted) script.accept(new DedupCommand.Once(create, 7))).pool();
         script.accept(create);
-        script.reject(new Command.CreatePool(plain));
+        script.reject(new Command.CreatePool(plain, List.of()));
         script.accept(new Command.UpdatePool(pool.instance(), 0, with.apply(network + "64/26")));
         script.accept(new Command.UpdatePool(pool.instance(), 1, plain));
         script.apply(new DedupCommand.Once(new Command.UpdatePool(pool.instance(), 2, with.apply("10.9.0.0/25")), 7));
@@ -65,7 +65,7 @@ final class CatalogueScript {
     }
 
     private void takeover() {
-        IspSpec plain = new IspSpec("i", "", "", List.of(), List.of(), Map.of());
+        IspSpec plain = new IspSpec("i", "", "", List.of(), List.of(), Map.of(), LoginPolicy.DEFAULT);
         IspSpec takeover = plain.withLoginPolicy(new LoginPolicy(false, true, true));
         script.accept(new RestoreCommand.RestoreIsp(new IspEntry(takeover, 1)));
         for (int kept = 0; kept < 4; kept++) {
@@ -92,7 +92,8 @@ final class CatalogueScript {
                 IntStream.rangeClosed(0, limit).mapToObj(i -> "p" + i).toList();
         script.acceptMany(
                 limit,
-                i -> new Command.CreatePool(PoolSpecs.pool(ids.get(i), "100." + i / 256 + "." + i % 256 + ".0/24")));
+                i -> new Command.CreatePool(
+                        PoolSpecs.pool(ids.get(i), "100." + i / 256 + "." + i % 256 + ".0/24"), List.of()));
         Outcome created =
                 script.accept(new CatalogueCommand.CreateGroup("g", ids.subList(0, GroupEntry.POOLS_MAX + 1)));
         GroupEntry group = ((Outcome.GroupAccepted) created).group();

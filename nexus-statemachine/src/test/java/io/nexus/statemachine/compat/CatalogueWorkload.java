@@ -16,6 +16,7 @@ import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.Expiry;
 import io.nexus.statemachine.model.Family;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.Incarnation;
 import io.nexus.statemachine.model.IspEntry;
@@ -25,6 +26,7 @@ import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.PoolSpecBuilder;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.RadiusAttribute;
@@ -66,10 +68,10 @@ final class CatalogueWorkload {
 
     /** Bootstraps a cluster, and runs random traffic around two recoveries of the catalogue. */
     void run() {
-        apply(new Command.Tick(), new Command.FoundCluster(FIRST_PLAN), new Command.CreatePool(spec()));
+        apply(new Command.Tick(), new Command.FoundCluster(FIRST_PLAN), new Command.CreatePool(spec(), List.of()));
         apply(new Command.RaiseFeatureLevel(HighestLevels.CLUSTER, List.of("n1", "n2", "n3")));
         traffic();
-        apply(new Command.BeginIncarnation(incarnation(0, 2)), new Command.CreatePool(spec()));
+        apply(new Command.BeginIncarnation(incarnation(0, 2)), new Command.CreatePool(spec(), List.of()));
         apply(new Command.AdoptPools(List.of(new PoolEntry(spec(), 100, 1), recent(pools)), 110));
         traffic();
         apply(new Command.BeginIncarnation(incarnation(0, 3)));
@@ -116,7 +118,7 @@ final class CatalogueWorkload {
                         3, new PoolEntry(spec(), 1 + random.nextInt(40), 1), random.nextBoolean(), List.of());
             case 8 -> new RestoreCommand.NoteRecords(random.nextInt(3), random.nextBoolean());
             case 9 -> new Command.CreatePool(spec(), List.of(nodeId()));
-            default -> new Command.CreatePool(spec());
+            default -> new Command.CreatePool(spec(), List.of());
         };
     }
 
@@ -156,7 +158,7 @@ final class CatalogueWorkload {
         };
         Credential.Limits limits = random.nextInt(3) > 0
                 ? Credential.Limits.NONE
-                : new Credential.Limits(List.of("p1", "g1"), List.of("default"), List.of("i1"));
+                : new Credential.Limits(List.of("p1", "g1"), List.of("default"), List.of("i1"), Grants.NONE, "");
         return new Credential(name, kind, verifiers, recent(List.of(Role.values())), limits, number * 100, 0, 0, 0);
     }
 
@@ -176,7 +178,7 @@ final class CatalogueWorkload {
                 members,
                 List.of(),
                 Map.of("Filter-Id", "basic"),
-                new LoginPolicy(random.nextBoolean(), random.nextBoolean()));
+                new LoginPolicy(random.nextBoolean(), random.nextBoolean(), false));
         return switch (random.nextInt(11)) {
             case 0 -> new CatalogueCommand.CreateGroup(group, members);
             case 1 -> new CatalogueCommand.UpdateGroup(instance, random.nextInt(3) - 1, members);
@@ -243,19 +245,20 @@ final class CatalogueWorkload {
         boolean isIpv6 = random.nextInt(4) == 0;
         String text = isIpv6 ? "2001:db8:" + random.nextInt(9) + "::/48" : "10." + random.nextInt(12) + ".0.0/20";
         Prefix cidr = AddressText.parsePrefix(text).get();
-        return new PoolSpec(
-                "p" + random.nextInt(8),
-                "default",
-                cidr,
-                isIpv6 ? 56 : 32,
-                null,
-                List.of(),
-                List.of(),
-                600,
-                Map.of("site", "north"),
-                PoolTerms.DEFAULT,
-                cidr,
-                random.nextInt(5) == 0 ? 1 : 0);
+        return new PoolSpecBuilder(
+                        "p" + random.nextInt(8),
+                        "default",
+                        cidr,
+                        isIpv6 ? 56 : 32,
+                        null,
+                        List.of(),
+                        List.of(),
+                        600,
+                        Map.of("site", "north"))
+                .terms(PoolTerms.DEFAULT)
+                .origin(cidr)
+                .replicas(random.nextInt(5) == 0 ? 1 : 0)
+                .build();
     }
 
     private ClusterPlan plan() {

@@ -13,7 +13,7 @@ import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Restoration;
 import io.nexus.statemachine.model.Stage;
-import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.AllocationRowBuilder;
 import io.nexus.statemachine.rows.CausalLengthCheck;
 import io.nexus.statemachine.rows.CausalLengthCheck.Violation;
 import io.nexus.statemachine.rows.FormerRow;
@@ -91,8 +91,10 @@ final class CausalLengthCheckTest {
     private byte[] lease(int length) {
         long now = script.nowMillis();
         Attachment at = new Attachment("bng-1", "port 1");
-        return new AllocationRow(
-                        AllocType.SESSION, length, 1, 1, 1, JANE, new byte[6], now, now, now + 60_000, Stage.ACTIVE, at)
+        return new AllocationRowBuilder(AllocType.SESSION, length, 1, 1, 1, JANE, new byte[6], now, now, now + 60_000)
+                .stage(Stage.ACTIVE)
+                .attachment(at)
+                .build()
                 .encode();
     }
 

@@ -3,6 +3,7 @@ package io.nexus.statemachine.compat;
 import io.nexus.statemachine.model.AllocPolicy;
 import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.PoolTerms;
+import io.nexus.statemachine.model.Thresholds;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
@@ -49,6 +50,8 @@ final class Choices {
                 90,
                 15,
                 oneIn(10) ? 1 : 0,
-                of(0, 86_400, 86_400));
+                of(0, 86_400, 86_400),
+                false,
+                Thresholds.NONE);
     }
 }

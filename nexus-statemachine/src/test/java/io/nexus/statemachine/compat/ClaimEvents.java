@@ -154,7 +154,8 @@ final class ClaimEvents implements EventSource {
             case 0 -> new Command.Confirm(instance, holder, grant.prefix(), null, 0, at);
             case 1 -> new Command.Renew(instance, holder, 0, generation, at);
             case 2 -> new Command.Decline(instance, holder, null, generation, at.gateway());
-            case 3 -> new Command.ReleaseGateway(instance, choose.of("bng-1", "bng-2"));
+            case 3 ->
+                new Command.ReleaseGateway(instance, choose.of("bng-1", "bng-2"), 0, Command.ReleaseGateway.UNDIVIDED);
             case 4 -> {
                 boolean mayReturn = choose.oneIn(2);
                 long returnId =

@@ -17,14 +17,14 @@ record ClaimRejections(CommandScript script) {
     void run() {
         script.accept(
                 new Command.OpenPool(new PoolEntry(PoolSpecs.pool("p", "10.0.0.0/28"), POOL, SegmentWorkload.SEGMENT)));
-        script.accept(new ClaimCommand.Call(allocate(ANN, "bng-1")));
+        script.accept(new ClaimCommand.Call(allocate(ANN, "bng-1"), ClaimCommand.Caller.PLAIN));
         script.accept(allocate(ANN, "bng-2"));
         script.reject(new Command.Renew(POOL, ANN, 0, 0, new Attachment("bng-1", "")));
         script.accept(new ClaimCommand.Disconnect(POOL, ANN, 0));
-        script.reject(new Command.Renew(POOL, ANN, 0));
+        script.reject(new Command.Renew(POOL, ANN, 0, 0, Attachment.NONE));
 
-        script.accept(new Command.ReleaseGateway(POOL, "bng-1"));
-        script.accept(new Command.ReleaseGateway(POOL, "bng-2"));
+        script.accept(new Command.ReleaseGateway(POOL, "bng-1", 0, Command.ReleaseGateway.UNDIVIDED));
+        script.accept(new Command.ReleaseGateway(POOL, "bng-2", 0, Command.ReleaseGateway.UNDIVIDED));
         script.accept(allocate(Identity.of("bob"), ""));
         script.reject(new Reclaim(allocate(ANN, "bng-2"), 0, script.nowMillis() / 1_000));
         if (HighestLevels.CLUSTER >= FeatureLevel.LEVEL_5) {

@@ -10,6 +10,7 @@ import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolTerms;
+import io.nexus.statemachine.model.Thresholds;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -194,7 +195,16 @@ final class ClaimReleaseScenarios {
     /** The owner releases a lease that an earlier session, a RADIUS session or an offer at another BNG may take over. */
     private static void toSuccessor(Scenario s) {
         PoolTerms terms = new PoolTerms(
-                AllocPolicy.ROTATE, s.oneOf(List.of(HoldPolicy.SOFT, HoldPolicy.STRICT)), 3_600, 0, 60, 60, 0, 86_400);
+                AllocPolicy.ROTATE,
+                s.oneOf(List.of(HoldPolicy.SOFT, HoldPolicy.STRICT)),
+                3_600,
+                0,
+                60,
+                60,
+                0,
+                86_400,
+                false,
+                Thresholds.NONE);
         ScenarioPool pool =
                 ScenarioPool.open(s, PoolSpecs.pool("q", "10.0.0.48/29", "default", 32, TTL_SECONDS, terms));
         ApiSession owner = pool.renewingSession();

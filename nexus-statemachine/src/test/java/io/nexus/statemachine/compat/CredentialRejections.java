@@ -64,7 +64,7 @@ final class CredentialRejections {
         script.reject(create(key("no spaces", 1)));
         script.reject(create(key("config-1", 1)));
         script.reject(create(key(Role.BNG, Limits.NONE, CredentialRules.RATE_LIMIT_MAX + 1)));
-        script.reject(create(key(Role.ADMIN, new Limits(List.of("p"), List.of(), List.of()), 0)));
+        script.reject(create(key(Role.ADMIN, new Limits(List.of("p"), List.of(), List.of(), Grants.NONE, ""), 0)));
         script.reject(
                 create(new Credential("k", Kind.NETWORK, List.of("10.0.0.0/8"), Role.ADMIN, Limits.NONE, 0, 0, 0, 0)));
         script.reject(create(credential("k", Kind.API_KEY, "no hash")));
@@ -72,16 +72,17 @@ final class CredentialRejections {
         script.reject(create(credential("k", Kind.NETWORK)));
         INVALID_NETWORKS.forEach(network -> script.reject(create(credential("k", Kind.NETWORK, network))));
         for (Limits limits : List.of(
-                new Limits(Collections.nCopies(CredentialRules.LIST_MAX + 1, "p"), List.of(), List.of()),
-                new Limits(List.of(), List.of("x".repeat(65)), List.of()),
-                new Limits(List.of(), List.of(), List.of("i", "i")))) {
+                new Limits(
+                        Collections.nCopies(CredentialRules.LIST_MAX + 1, "p"), List.of(), List.of(), Grants.NONE, ""),
+                new Limits(List.of(), List.of("x".repeat(65)), List.of(), Grants.NONE, ""),
+                new Limits(List.of(), List.of(), List.of("i", "i"), Grants.NONE, ""))) {
             script.reject(create(key(Role.BNG, limits, 0)));
         }
         Grants singleReplica = new Grants(List.of(), List.of(), true);
-        script.reject(create(key(Role.BNG, new Limits(List.of("p"), List.of(), List.of(), singleReplica), 0)));
+        script.reject(create(key(Role.BNG, new Limits(List.of("p"), List.of(), List.of(), singleReplica, ""), 0)));
         for (Grants grants : List.of(
                 new Grants(List.of("host"), List.of(), false), new Grants(List.of(), List.of("no spaces"), false))) {
-            script.reject(create(key(Role.PROVISIONER, new Limits(List.of("p"), List.of(), List.of(), grants), 0)));
+            script.reject(create(key(Role.PROVISIONER, new Limits(List.of("p"), List.of(), List.of(), grants, ""), 0)));
         }
     }
 

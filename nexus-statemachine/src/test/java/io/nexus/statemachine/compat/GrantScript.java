@@ -82,7 +82,7 @@ final class GrantScript {
     }
 
     private static Credential provisioner(String name, List<String> pools, Grants grants) {
-        Credential.Limits limits = new Credential.Limits(pools, List.of(), List.of(), grants);
+        Credential.Limits limits = new Credential.Limits(pools, List.of(), List.of(), grants, "");
         return new Credential(name, Credential.Kind.CERTIFICATE, List.of(name), Role.PROVISIONER, limits, 0, 0, 0, 0);
     }
 }

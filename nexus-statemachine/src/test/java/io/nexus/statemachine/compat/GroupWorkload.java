@@ -44,7 +44,7 @@ final class GroupWorkload {
             script.accept(new Command.OpenPool(pools.get(pool - 1)));
         }
         List<Function<Identity, Command>> requests =
-                new ArrayList<>(List.of(this::take, holder -> new Command.Release(pool(), holder, null)));
+                new ArrayList<>(List.of(this::take, holder -> new Command.Release(pool(), holder, null, 0, "")));
         requests.addAll(choose.some(4, requests()));
         for (int step = 0; step < STEPS; step++) {
             script.advanceClock(choose.of(0, 0, 1_000, 31_000));
@@ -69,13 +69,13 @@ final class GroupWorkload {
                 this::allocate,
                 holder -> new ImportAllocation(allocate(holder), choose.oneIn(2)),
                 holder -> new Command.Offer(pool(), holder, NO_MAC, requested(), 30, Attachment.NONE),
-                holder -> once(new Command.Renew(pool(), holder, 60)),
-                holder -> once(new Command.Confirm(pool(), holder, null, null, 60)),
-                holder -> new Command.Decline(pool(), holder, null),
+                holder -> once(new Command.Renew(pool(), holder, 60, 0, Attachment.NONE)),
+                holder -> once(new Command.Confirm(pool(), holder, null, null, 60, Attachment.NONE)),
+                holder -> new Command.Decline(pool(), holder, null, 0, ""),
                 holder -> new Command.Reserve(1, address(1), Claimant.subscriber(holder.subscriber())),
                 holder -> new BindingCommand.WithdrawOffer(pool(), holder, generation),
                 holder -> new BindingCommand.ForgetClaim(GROUP, holder, holding(holder)),
-                holder -> new LearningCommand.Begin(pool(), 1, choose.of(0, 60_000), 0),
+                holder -> new LearningCommand.Begin(pool(), 1, choose.of(0, 60_000), 0, 0),
                 holder -> new Command.SealPool(pool()),
                 holder -> changeTerms());
     }
@@ -143,7 +143,7 @@ final class GroupWorkload {
     }
 
     private Command.Allocate allocate(Identity holder) {
-        return new Command.Allocate(pool(), holder, NO_MAC, requested(), null, 60);
+        return new Command.Allocate(pool(), holder, NO_MAC, requested(), null, 60, Attachment.NONE);
     }
 
     private Command changeTerms() {

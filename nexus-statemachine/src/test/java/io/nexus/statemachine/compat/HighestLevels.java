@@ -9,6 +9,7 @@ import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.ReportTiming;
+import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
@@ -22,7 +23,16 @@ public final class HighestLevels {
             .max()
             .orElseThrow();
     static final int LOGIN = acceptedBy(level -> new LoginAttempt(
-            new LeaseUsage.Binding(AccessLine.UNKNOWN, 1, true, 0, 0), Bng.named(""), "", 0, 1, 1, false, level));
+            new LeaseUsage.Binding(AccessLine.UNKNOWN, 1, true, 0, 0),
+            Bng.named(""),
+            "",
+            0,
+            1,
+            1,
+            false,
+            level,
+            false,
+            List.of()));
     static final int REPORT = acceptedBy(level -> new ReportTiming(0, 0, false, level));
     static final int EXPIRY = acceptedBy(level -> new ExpiryLimits(0, 0, level, false));
 

@@ -44,7 +44,7 @@ final class LearningScenarios {
     }
 
     private static void beginLearning(Scenario s) {
-        s.script().accept(new LearningCommand.Begin(POOL, 1, 0, 0));
+        s.script().accept(new LearningCommand.Begin(POOL, 1, 0, 0, 0));
     }
 
     /** The pool waits an hour for a RADIUS packet, or a day if it has rows. */
@@ -83,7 +83,7 @@ final class LearningScenarios {
         session.logIn();
         s.usually(session::start);
         s.pause(10);
-        s.script().accept(new LearningCommand.Begin(POOL, 1, s.millis(0, 400), 0));
+        s.script().accept(new LearningCommand.Begin(POOL, 1, s.millis(0, 400), 0, 0));
         s.usually(() -> session.leaseSeconds = 180);
         for (int minute = 0; minute < 7; minute++) {
             s.pause(60);
@@ -103,7 +103,7 @@ final class LearningScenarios {
             session.addresses = List.of(PoolSpecs.prefix("10.0.0." + (10 + i)));
             return session.report(false, false);
         });
-        s.script().accept(new LearningCommand.Begin(session.pool, 1, 0, 0));
+        s.script().accept(new LearningCommand.Begin(session.pool, 1, 0, 0, 0));
         for (int seconds : s.oneOf(List.of(List.of(10, 30, 31, 40, 31), List.of(80, 80, 31, 31)))) {
             s.pause(seconds);
             session.update();
@@ -155,7 +155,7 @@ final class LearningScenarios {
         holder.allocate();
         beginLearning(s);
         s.pause(1, 0);
-        s.script().accept(new Command.Decline(POOL, holder.holder, null));
+        s.script().accept(new Command.Decline(POOL, holder.holder, null, 0, ""));
         s.pause(86_399, 86_400);
         RadiusSession caller = holder.ofOtherUser();
         caller.requested = holder.addresses.get(0);

@@ -12,6 +12,7 @@ import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.SentNames;
 import io.nexus.statemachine.model.TableToken;
+import io.nexus.statemachine.model.Thresholds;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -105,7 +106,16 @@ final class ListingScenarios {
     /** The listing lacks an address that has a lease. */
     private static void missingAddress(Scenario s) {
         PoolTerms terms = new PoolTerms(
-                AllocPolicy.ROTATE, s.oneOf(List.of(HoldPolicy.STRICT, HoldPolicy.SOFT)), 3_600, 0, 60, 60, 0, 86_400);
+                AllocPolicy.ROTATE,
+                s.oneOf(List.of(HoldPolicy.STRICT, HoldPolicy.SOFT)),
+                3_600,
+                0,
+                60,
+                60,
+                0,
+                86_400,
+                false,
+                Thresholds.NONE);
         ScenarioPool pool = ScenarioPool.open(s, PoolSpecs.pool("q", "10.0.0.48/29", "default", 32, 600, terms));
         RadiusSession session = pool.radiusSession();
         Listing listing = new Listing(pool);
@@ -209,6 +219,6 @@ final class ListingScenarios {
                         .recover(Scenario.POOL, () -> listing.apply(Action.SCAN)),
                 pool::seal);
         listing.apply(Action.PROTECT, Action.STOP_AWAITING);
-        s.script().apply(new ListingStep(Action.BEGIN, 99, listing.label, listing.bng, real, 0, 0, List.of()));
+        s.script().apply(new ListingStep(Action.BEGIN, 99, listing.label, listing.bng, real, 0, 0, List.of(), 0));
     }
 }

@@ -174,7 +174,7 @@ final class LivenessWorkload {
     }
 
     private void beginLearning() {
-        script.apply(new LearningCommand.Begin(pool.instance(), script.lastCommandId(), choose.of(0, 0, 90_000), 0));
+        script.apply(new LearningCommand.Begin(pool.instance(), script.lastCommandId(), choose.of(0, 0, 90_000), 0, 0));
     }
 
     private void relay(RadiusSession session) {

@@ -215,7 +215,7 @@ final class LoginScenarios {
         s.oneOf(List.<Runnable>of(session::logIn, session::start)).run();
         List<Envelope> first = s.script().lastCommands();
         s.pause(1);
-        s.usually(() -> s.script().apply(new Command.Release(POOL, session.holder, null)));
+        s.usually(() -> s.script().apply(new Command.Release(POOL, session.holder, null, 0, "")));
         s.maybe(session::logIn);
         s.script().repeat(first);
     }
@@ -302,7 +302,7 @@ final class LoginScenarios {
         });
         s.script()
                 .apply(new ReleaseUnused(
-                        new Command.Release(POOL, session.holder, null), importedAt - s.oneOf(List.of(0, 1))));
+                        new Command.Release(POOL, session.holder, null, 0, ""), importedAt - s.oneOf(List.of(0, 1))));
         s.script().repeatLast();
     }
 }

@@ -40,7 +40,7 @@ record OperatorEvents(CommandScript script, Choices choose, WorkloadPool pool) i
                 session -> setClockOffset(),
                 session -> setClockOffset(),
                 session -> pool.expireAll(),
-                session -> script.apply(new Command.Renew(pool.instance(), session.holder, 0)),
+                session -> script.apply(new Command.Renew(pool.instance(), session.holder, 0, 0, Attachment.NONE)),
                 session -> script.apply(new Command.DryRun(session.allocation(AllocType.SESSION))),
                 session -> script.apply(
                         choose.oneIn(6)
@@ -56,8 +56,8 @@ record OperatorEvents(CommandScript script, Choices choose, WorkloadPool pool) i
 
     private void releaseUnused(RadiusSession session) {
         long readAtMillis = choose.oneIn(2) ? session.beganAtMillis : script.nowMillis();
-        script.apply(
-                new ReleaseUnused(new Command.Release(pool.instance(), session.holder, null), readAtMillis / 1_000));
+        script.apply(new ReleaseUnused(
+                new Command.Release(pool.instance(), session.holder, null, 0, ""), readAtMillis / 1_000));
     }
 
     /** Three attempts of one request arrive in any order, and an address may become free between them. */

@@ -20,7 +20,7 @@ import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LeftOut;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.model.PoolEntry;
-import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.PoolSpecBuilder;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.RowKeys;
 import java.nio.ByteBuffer;
@@ -60,11 +60,14 @@ final class OutOfRangeCommandTest {
     void laterRevisionWithoutTheAllocatedAddress_isRejected() {
         Replica replica = new Replica(1);
         apply(replica, openPool("10.0.0.0/24", 0));
-        apply(replica, new Command.Allocate(1, Identity.of("jane"), new byte[0], prefix("10.0.0.200/32"), null, 60));
+        apply(
+                replica,
+                new Command.Allocate(
+                        1, Identity.of("jane"), new byte[0], prefix("10.0.0.200/32"), null, 60, Attachment.NONE));
 
         assertThat(apply(replica, openPool("10.0.0.0/30", 1))).isInstanceOf(Outcome.Rejected.class);
         replica.restart();
-        assertThat(apply(replica, new Command.Renew(1, Identity.of("jane"), 60)))
+        assertThat(apply(replica, new Command.Renew(1, Identity.of("jane"), 60, 0, Attachment.NONE)))
                 .isInstanceOf(Outcome.Accepted.class);
     }
 
@@ -92,7 +95,7 @@ final class OutOfRangeCommandTest {
         PoolEntry pool = new PoolEntry(PoolSpecs.pool("p", "10.0.0.0/24").withReplicas(1), 1, 65_536);
         Command place = new RestoreCommand.PlacePool(1, pool, false, List.of());
 
-        assertThat(List.of(keep, replace, reserve, new DedupCommand.Retry(keep, 1), place))
+        assertThat(List.of(keep, replace, reserve, new DedupCommand.Retry(keep, 1, 0), place))
                 .map(CommandLimits::fieldOutOfRange)
                 .containsExactly("gateway_id", "node_id", "mac", "gateway_id", "segment");
     }
@@ -120,10 +123,12 @@ final class OutOfRangeCommandTest {
 
     private static Command openPool(String cidr, int revision) {
         return new Command.OpenPool(new PoolEntry(
-                new PoolSpec("p", "default", prefix(cidr), 32, null, List.of(), List.of(), 600, Map.of()),
+                new PoolSpecBuilder("p", "default", prefix(cidr), 32, null, List.of(), List.of(), 600, Map.of())
+                        .build(),
                 1,
                 1,
-                revision));
+                revision,
+                false));
     }
 
     private static Prefix prefix(String text) {

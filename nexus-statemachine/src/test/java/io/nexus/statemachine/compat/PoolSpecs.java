@@ -5,6 +5,7 @@ import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.PoolOptions;
 import io.nexus.statemachine.model.PoolRange;
 import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.PoolSpecBuilder;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.RadiusAttribute;
@@ -32,8 +33,10 @@ public final class PoolSpecs {
             String id, String addresses, String space, int unitLength, long ttlSeconds, PoolTerms terms) {
         AddressRange range = AddressRange.parse(addresses).get();
         Prefix cidr = range.coveringPrefix();
-        PoolSpec spec =
-                new PoolSpec(id, space, cidr, unitLength, null, List.of(), List.of(), ttlSeconds, Map.of(), terms);
+        PoolSpec spec = new PoolSpecBuilder(
+                        id, space, cidr, unitLength, null, List.of(), List.of(), ttlSeconds, Map.of())
+                .terms(terms)
+                .build();
         return PoolRange.isRange(addresses) ? spec.withRange(PoolRange.of(range, cidr)) : spec;
     }
 
@@ -46,7 +49,8 @@ public final class PoolSpecs {
     }
 
     public static PoolSpec withAttribute(PoolSpec spec, RadiusAttribute attribute) {
-        return spec.withOptions(new PoolOptions(attribute, spec.options().allAddresses(), spec.range()));
+        return spec.withOptions(
+                new PoolOptions(attribute, spec.options().allAddresses(), spec.range(), 0, null, List.of()));
     }
 
     public static PoolSpec withBlocks(PoolSpec spec, int blockLength) {
@@ -54,6 +58,6 @@ public final class PoolSpecs {
     }
 
     public static PoolSpec withAllAddresses(PoolSpec spec) {
-        return spec.withOptions(new PoolOptions(spec.radiusAttribute(), true, spec.range()));
+        return spec.withOptions(new PoolOptions(spec.radiusAttribute(), true, spec.range(), 0, null, List.of()));
     }
 }

@@ -18,6 +18,7 @@ import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.Thresholds;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -123,7 +124,7 @@ final class PrefixWorkload {
 
     /** After lost writes, the pool takes its free prefixes in another order. */
     private void avoidLostWrites() {
-        script.apply(new LearningCommand.Begin(pool.instance(), script.lastCommandId(), 0, choose.below(4)));
+        script.apply(new LearningCommand.Begin(pool.instance(), script.lastCommandId(), 0, choose.below(4), 0));
         if (!choose.oneIn(4)) {
             script.apply(new LearningCommand.End(pool.instance(), choose.oneIn(5)));
         }
@@ -173,7 +174,8 @@ final class PrefixWorkload {
         PoolSpec before = pool.spec();
         String addresses = before.range() == null ? CIDR : RANGE;
         PoolTerms terms = choose.oneIn(4)
-                ? new PoolTerms(AllocPolicy.LOWEST, HoldPolicy.SOFT, 60, 0, 90, 15, 0, 0, /* draining= */ true)
+                ? new PoolTerms(
+                        AllocPolicy.LOWEST, HoldPolicy.SOFT, 60, 0, 90, 15, 0, 0, /* draining= */ true, Thresholds.NONE)
                 : choose.poolTerms();
         PoolSpec spec = PoolSpecs.pool("p", addresses, "default", UNIT_LENGTH, 180, terms)
                 .after(before);
@@ -186,7 +188,10 @@ final class PrefixWorkload {
     }
 
     private void emptyAndSeal() {
-        script.applyMany(2, i -> new Command.ReleaseGateway(pool.instance(), "bng-" + (i + 1)));
+        script.applyMany(
+                2,
+                i -> new Command.ReleaseGateway(
+                        pool.instance(), "bng-" + (i + 1), 0, Command.ReleaseGateway.UNDIVIDED));
         if (pool.spec().options().blockLength() != 0) {
             script.apply(new Command.SealPool(pool.instance()));
         }
@@ -198,7 +203,8 @@ final class PrefixWorkload {
         } else if (choose.oneIn(2)) {
             backup.recover(pool.instance(), choose.oneIn(2) ? script::repeatLast : this::bind);
         } else {
-            pool = new PoolEntry(pool.spec(), pool.instance() + choose.below(2), pool.segment(), pool.revision());
+            pool = new PoolEntry(
+                    pool.spec(), pool.instance() + choose.below(2), pool.segment(), pool.revision(), false);
             sessions.forEach(session -> session.pool = pool.instance());
             backup.restore(pool.instance(), () -> script.advanceClock(60_000));
         }

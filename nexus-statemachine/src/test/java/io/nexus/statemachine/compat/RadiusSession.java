@@ -121,7 +121,13 @@ final class RadiusSession implements Cloneable {
         script.applyMany(
                 count,
                 i -> new Command.Allocate(
-                        pool, new Identity(holder.subscriber(), new byte[0], 6_000 + i), new byte[0], null, null, 300));
+                        pool,
+                        new Identity(holder.subscriber(), new byte[0], 6_000 + i),
+                        new byte[0],
+                        null,
+                        null,
+                        300,
+                        Attachment.NONE));
     }
 
     void useIaid(int iaid) {
@@ -181,7 +187,8 @@ final class RadiusSession implements Cloneable {
                         leaseSeconds,
                         rejectsSecondLine,
                         level,
-                        takesOver && !rejectsSecondLine && level >= FeatureLevel.LEVEL_3));
+                        takesOver && !rejectsSecondLine && level >= FeatureLevel.LEVEL_3,
+                        List.of()));
     }
 
     /** Applies a command that allocates. If it succeeds, later reports name its address. */
@@ -206,7 +213,7 @@ final class RadiusSession implements Cloneable {
     }
 
     void release() {
-        script.apply(new Command.Release(pool, holder, null));
+        script.apply(new Command.Release(pool, holder, null, 0, ""));
     }
 
     void rollBack() {

@@ -19,10 +19,12 @@ import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.PoolSpecBuilder;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Restoration;
 import io.nexus.statemachine.model.SplitMarks;
 import io.nexus.statemachine.model.StaticOrigin;
+import io.nexus.statemachine.model.Thresholds;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -101,7 +103,7 @@ final class RestoreScenarios {
         RadiusSession session = s.session(MAC);
         session.pool = POOL + 1;
         PoolEntry entry = new PoolEntry(Scenario.POOL_ENTRY.spec(), session.pool, SegmentWorkload.SEGMENT, 0, true);
-        s.script().accept(new LearningCommand.Begin(POOL, 1, 0, 0));
+        s.script().accept(new LearningCommand.Begin(POOL, 1, 0, 0, 0));
         Command begin =
                 new RestoreCommand.BeginRestore(entry, s.oneOf(List.of(false, true)), 1, 40, 1, 0, s.millis(0, 5));
         long first = s.oneOf(List.of(0, 1));
@@ -123,8 +125,17 @@ final class RestoreScenarios {
     private static void splitPool(Scenario s) {
         PoolSpec plain = Scenario.POOL_ENTRY.spec();
         PoolTerms terms = new PoolTerms(
-                AllocPolicy.LOWEST, HoldPolicy.SOFT, 60, 0, 0, 15, 0, 0, /* draining= */ s.oneOf(List.of(false, true)));
-        PoolSpec closed = new PoolSpec(
+                AllocPolicy.LOWEST,
+                HoldPolicy.SOFT,
+                60,
+                0,
+                0,
+                15,
+                0,
+                0,
+                /* draining= */ s.oneOf(List.of(false, true)),
+                Thresholds.NONE);
+        PoolSpec closed = new PoolSpecBuilder(
                         "p",
                         "default",
                         plain.cidr(),
@@ -133,8 +144,9 @@ final class RestoreScenarios {
                         List.of(),
                         List.of(),
                         600,
-                        Map.of(s.oneOf(List.of(SplitMarks.CLOSED_KEY, "site")), "p"),
-                        terms)
+                        Map.of(s.oneOf(List.of(SplitMarks.CLOSED_KEY, "site")), "p"))
+                .terms(terms)
+                .build()
                 .withOptions(plain.options().withOnRequest(List.of(plain.addresses())));
         s.script().accept(new Command.OpenPool(Scenario.POOL_ENTRY.changed(closed)));
         RadiusSession session = s.session(MAC);
@@ -144,7 +156,7 @@ final class RestoreScenarios {
         session.acquire(new ImportAllocation(session.allocation(AllocType.SESSION), true));
         s.script().apply(new Command.Reserve(POOL, session.addresses.get(0), Claimant.subscriber("jane")));
         s.pause(1);
-        s.script().accept(new LearningCommand.Begin(POOL, 1, 60_000, 0));
-        s.script().apply(new Command.Decline(POOL, session.holder, null));
+        s.script().accept(new LearningCommand.Begin(POOL, 1, 60_000, 0, 0));
+        s.script().apply(new Command.Decline(POOL, session.holder, null, 0, ""));
     }
 }

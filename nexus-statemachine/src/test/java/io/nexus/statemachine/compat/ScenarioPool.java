@@ -12,6 +12,7 @@ import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.PoolSpecBuilder;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.RowKeys;
@@ -103,12 +104,12 @@ final class ScenarioPool {
 
     void beginLearning() {
         lossId = script.lastCommandId();
-        script.accept(new LearningCommand.Begin(instance(), lossId, 0, 0));
+        script.accept(new LearningCommand.Begin(instance(), lossId, 0, 0, 0));
     }
 
     /** Makes the pool wait for ten more seconds after the same loss. */
     void prolongLearning() {
-        script.accept(new LearningCommand.Begin(instance(), lossId, 10_000, 0));
+        script.accept(new LearningCommand.Begin(instance(), lossId, 10_000, 0, 0));
     }
 
     /** Like {@link #loseWrites}, but the rows come from a backup, so their claims lose their positions in the log. */
@@ -168,7 +169,7 @@ final class ScenarioPool {
 
     void exclude(Prefix address) {
         PoolSpec spec = entry.spec();
-        entry = entry.changed(new PoolSpec(
+        entry = entry.changed(new PoolSpecBuilder(
                         spec.id(),
                         spec.space(),
                         spec.cidr(),
@@ -177,8 +178,9 @@ final class ScenarioPool {
                         List.of(AddressRange.of(address)),
                         List.of(),
                         spec.defaultTtlSeconds(),
-                        Map.of(),
-                        spec.terms())
+                        Map.of())
+                .terms(spec.terms())
+                .build()
                 .after(spec));
         script.accept(new Command.OpenPool(entry));
     }

@@ -24,6 +24,7 @@ import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Restoration;
 import io.nexus.statemachine.model.StaticOrigin;
+import io.nexus.statemachine.model.Thresholds;
 import java.util.List;
 
 /**
@@ -57,15 +58,15 @@ final class SegmentRejections {
         int pool = open(pool("permanent", "10.1.0.0/24", "default", 32, 0, PoolTerms.DEFAULT))
                 .instance();
         int generation = allocate(pool, JANE, null).causalLength();
-        script.reject(new Command.Renew(pool, GHOST, 60));
-        script.reject(new Command.Renew(pool, JANE, -1));
-        script.reject(new Command.Renew(pool, JANE, 60, generation + 2));
+        script.reject(new Command.Renew(pool, GHOST, 60, 0, Attachment.NONE));
+        script.reject(new Command.Renew(pool, JANE, -1, 0, Attachment.NONE));
+        script.reject(new Command.Renew(pool, JANE, 60, generation + 2, Attachment.NONE));
         script.reject(new Command.Renew(pool, JANE, 60, 0, TOO_LONG));
-        script.reject(new Command.Confirm(pool, GHOST, null, null, 60));
-        script.reject(new Command.Confirm(pool, JANE, prefix("10.1.0.99"), null, 60));
-        script.reject(new Command.Confirm(pool, JANE, null, null, -1));
-        script.reject(new Command.Confirm(pool, JANE, null, AllocType.PERMANENT, 60));
-        script.reject(new Command.Confirm(pool, JANE, null, AllocType.SESSION, 0));
+        script.reject(new Command.Confirm(pool, GHOST, null, null, 60, Attachment.NONE));
+        script.reject(new Command.Confirm(pool, JANE, prefix("10.1.0.99"), null, 60, Attachment.NONE));
+        script.reject(new Command.Confirm(pool, JANE, null, null, -1, Attachment.NONE));
+        script.reject(new Command.Confirm(pool, JANE, null, AllocType.PERMANENT, 60, Attachment.NONE));
+        script.reject(new Command.Confirm(pool, JANE, null, AllocType.SESSION, 0, Attachment.NONE));
         script.reject(keep(pool, JANE, generation, false, NO_MAC, -1));
         script.reject(keep(pool, JANE, generation + 2, false, NO_MAC, 60));
         script.reject(keep(pool, GHOST, generation, false, NO_MAC, 60));
@@ -105,7 +106,8 @@ final class SegmentRejections {
     /** KeepBinding offers a subscriber its held address again, and the segment stores a rejection of that offer. */
     private void returningSubscribers() {
         for (int limit = 1; limit <= 2; limit++) {
-            PoolTerms terms = new PoolTerms(AllocPolicy.ROTATE, HoldPolicy.SOFT, 600, 0, 0, 60, limit, 0);
+            PoolTerms terms =
+                    new PoolTerms(AllocPolicy.ROTATE, HoldPolicy.SOFT, 600, 0, 0, 60, limit, 0, false, Thresholds.NONE);
             int pool = open(pool("limited", "10.6.0.0/24", "s" + limit, 32, 600, terms))
                     .instance();
             hold(pool);
@@ -131,11 +133,11 @@ final class SegmentRejections {
         script.reject(reclaim(pool, GHOST, "10.8.0.9"));
         script.accept(new StaticCommand.Add(pool, prefix("10.8.0.10"), "john", StaticOrigin.FILE));
         script.reject(new StaticCommand.Add(pool, prefix("10.8.0.10"), "joe", StaticOrigin.FILE));
-        script.accept(new LearningCommand.Begin(pool, 1, 0, 0));
+        script.accept(new LearningCommand.Begin(pool, 1, 0, 0, 0));
         script.accept(new LearningCommand.End(pool, false));
         script.advanceClock(1_000);
         allocate(pool, JANE, prefix("10.8.0.11"));
-        script.accept(new Command.Decline(pool, JANE, null));
+        script.accept(new Command.Decline(pool, JANE, null, 0, ""));
         allocate(pool, JANE, prefix("10.8.0.12"));
         RadiusSession wide = new RadiusSession(script, pool, "wide", "s1");
         wide.addresses = List.of(prefix("10.8.0.16"), prefix("10.8.0.16/30"));
@@ -149,12 +151,13 @@ final class SegmentRejections {
     }
 
     private static Command reclaim(int pool, Identity holder, String address) {
-        return new Reclaim(new Command.Allocate(pool, holder, NO_MAC, prefix(address), null, 600), 0, 0);
+        return new Reclaim(
+                new Command.Allocate(pool, holder, NO_MAC, prefix(address), null, 600, Attachment.NONE), 0, 0);
     }
 
     private void hold(int pool) {
         allocate(pool, JANE, null);
-        script.accept(new Command.Release(pool, JANE, null));
+        script.accept(new Command.Release(pool, JANE, null, 0, ""));
     }
 
     private static Command keep(int pool, Identity holder, int generation, boolean mayReturn, byte[] mac, long ttl) {
@@ -163,7 +166,8 @@ final class SegmentRejections {
     }
 
     private Allocation allocate(int pool, Identity holder, Prefix requested) {
-        Outcome outcome = script.accept(new Command.Allocate(pool, holder, NO_MAC, requested, null, 600));
+        Outcome outcome =
+                script.accept(new Command.Allocate(pool, holder, NO_MAC, requested, null, 600, Attachment.NONE));
         return ((Outcome.Accepted) outcome).allocations().get(0);
     }
 

@@ -81,7 +81,7 @@ final class SessionLimitScript {
         script.advanceClock(20_000);
         long now = script.nowMillis();
         LongFunction<Command> from =
-                unit -> new SessionCommand.EndBngSessions(POOL, RadiusSession.BNG_1, false, now, unit, now);
+                unit -> new SessionCommand.EndBngSessions(POOL, RadiusSession.BNG_1, false, now, unit, now, false);
         script.acceptMany(2, i -> from.apply(0));
         script.accept(from.apply(1L << Integer.SIZE));
         script.accept(from.apply(RESTART_UNITS_PER_BATCH + 3));
@@ -97,7 +97,8 @@ final class SessionLimitScript {
         script.acceptMany(
                 QUEUED_RESTARTS_MAX + 1,
                 i -> new ExpiryCommand.QueueRestart(
-                        new SessionCommand.EndBngSessions(POOL, RadiusSession.BNG_1, false, before - i, 0), 1));
+                        new SessionCommand.EndBngSessions(POOL, RadiusSession.BNG_1, false, before - i, 0, 0, false),
+                        1));
         connect("newcomer");
         script.acceptMany(2, i -> new ExpiryCommand.ContinueRestarts(2 * RESTART_UNITS_PER_BATCH));
     }
@@ -147,9 +148,9 @@ final class SessionLimitScript {
         script.acceptMany(3, allocate::apply);
         List<Command> releases = List.of(
                 allocate.apply(3),
-                new Command.ReleaseGateway(LARGE_POOL, "bng-1"),
-                new Command.ReleaseGateway(POOL, "bng-1"),
-                new Command.ReleaseGateway(FULL_POOL, "bng-1"),
+                new Command.ReleaseGateway(LARGE_POOL, "bng-1", 0, Command.ReleaseGateway.UNDIVIDED),
+                new Command.ReleaseGateway(POOL, "bng-1", 0, Command.ReleaseGateway.UNDIVIDED),
+                new Command.ReleaseGateway(FULL_POOL, "bng-1", 0, Command.ReleaseGateway.UNDIVIDED),
                 allocate.apply(4),
                 new Command.SealPool(FULL_POOL));
         script.applyMany(releases.size(), releases::get);
@@ -195,9 +196,9 @@ final class SessionLimitScript {
             List.of(
                             new Reclaim(allocate, 0, 0),
                             new ImportAllocation(allocate, true),
-                            new ReleaseUnused(new Command.Release(POOL, session.holder, null), 1),
+                            new ReleaseUnused(new Command.Release(POOL, session.holder, null, 0, ""), 1),
                             new StaticCommand.Add(POOL, session.requested, "jane", StaticOrigin.FILE),
-                            new LearningCommand.Begin(POOL, 1, 0, 0),
+                            new LearningCommand.Begin(POOL, 1, 0, 0, 0),
                             new DismissCollisions(POOL, 0),
                             new ExpiryCommand.QueueRestart(session.bngRestart(false, false), 1),
                             new ExpiryCommand.DoubtRestart(POOL, session.bng),

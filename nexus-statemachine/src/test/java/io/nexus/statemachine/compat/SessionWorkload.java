@@ -112,10 +112,11 @@ final class SessionWorkload {
                 session -> logInToGroup(next(session)),
                 session -> reserve(varied(session)),
                 RadiusSession::release,
-                session -> script.apply(new Command.Decline(pool.instance(), session.holder, null)),
+                session -> script.apply(new Command.Decline(pool.instance(), session.holder, null, 0, "")),
                 session -> script.apply(
                         new Command.Renew(pool.instance(), session.holder, 200, 0, new Attachment("bng-2", ""))),
-                session -> script.apply(new Command.ReleaseGateway(pool.instance(), "bng-1")),
+                session -> script.apply(
+                        new Command.ReleaseGateway(pool.instance(), "bng-1", 0, Command.ReleaseGateway.UNDIVIDED)),
                 session -> script.apply(HighestLevels.setLimits(choose.of(0, 60_000), 0, choose.oneIn(3))),
                 session -> script.applyDue(),
                 session -> script.repeatLast(),
@@ -227,7 +228,7 @@ final class SessionWorkload {
     private void backUpOrRestore(RadiusSession session) {
         if (backup == null) {
             backup = new PoolBackup(script, pool.entry());
-            script.apply(new Command.Release(pool.instance(), session.holder, null));
+            script.apply(new Command.Release(pool.instance(), session.holder, null, 0, ""));
         } else if (choose.oneIn(2)) {
             backup.restore(pool.instance(), () -> update(session));
         } else {

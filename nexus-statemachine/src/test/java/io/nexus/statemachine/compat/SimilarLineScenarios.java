@@ -74,7 +74,7 @@ final class SimilarLineScenarios {
         s.usually(later::start);
         s.pause(50);
         s.usually(first::update);
-        s.script().accept(new LearningCommand.Begin(POOL, 1, 0, 0));
+        s.script().accept(new LearningCommand.Begin(POOL, 1, 0, 0, 0));
         s.maybe(() -> first.set(REMOTE, 2));
         first.logIn();
     }
@@ -146,7 +146,7 @@ final class SimilarLineScenarios {
         other.sentNames = SentNames.NONE;
         other.beganAtMillis += s.oneOf(List.of(-5_001, -5_000, 30_000, 30_001, 60_001));
         s.pause(70);
-        s.maybe(() -> s.script().accept(new LearningCommand.Begin(POOL, 1, 0, 0)));
+        s.maybe(() -> s.script().accept(new LearningCommand.Begin(POOL, 1, 0, 0, 0)));
         other.update();
     }
 }

@@ -65,7 +65,7 @@ record StaticEvents(CommandScript script, Choices choose, WorkloadPool pool) imp
         long unit = address.lo() - pool.entry().spec().cidr().lo();
         byte[] row = unit < 0 ? null : script.rows().get(RowKeys.reservation(pool.instance(), unit));
         return row == null || choose.oneIn(8)
-                ? new ReservationRow(Claimant.subscriber(someName()), 1)
+                ? new ReservationRow(Claimant.subscriber(someName()), 1, null, 0)
                 : ReservationRow.decode(row);
     }
 

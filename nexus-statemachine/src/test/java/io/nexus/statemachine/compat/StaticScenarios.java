@@ -18,6 +18,7 @@ import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.StaticOrigin;
+import io.nexus.statemachine.model.Thresholds;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -106,8 +107,17 @@ final class StaticScenarios {
     /** Replies have reserved all three addresses of a pool, which takes the newest back for a newcomer. */
     private static void surplus(Scenario s) {
         int pool = POOL + 1;
-        PoolTerms terms =
-                new PoolTerms(AllocPolicy.LOWEST, HoldPolicy.SOFT, 60, s.oneOf(List.of(30, 0)), 86_400, 15, 0, 0);
+        PoolTerms terms = new PoolTerms(
+                AllocPolicy.LOWEST,
+                HoldPolicy.SOFT,
+                60,
+                s.oneOf(List.of(30, 0)),
+                86_400,
+                15,
+                0,
+                0,
+                false,
+                Thresholds.NONE);
         PoolEntry entry = new PoolEntry(
                 PoolSpecs.pool("q", "10.0.1.4-10.0.1.6", "default", 32, 180, terms), pool, SegmentWorkload.SEGMENT);
         s.script().accept(new Command.OpenPool(entry));

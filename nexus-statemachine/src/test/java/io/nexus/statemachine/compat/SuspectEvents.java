@@ -4,6 +4,7 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.command.SessionCommand;
+import io.nexus.statemachine.model.Attachment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -68,7 +69,7 @@ record SuspectEvents(CommandScript script, Choices choose, WorkloadPool pool) im
                 pool.instance(), session.holder, session.mac(), session.requested, 30, session.attachment());
         session.acquire(choose.oneIn(2) ? new LastResort(offer) : offer);
         if (choose.oneIn(3)) {
-            script.apply(new Command.Confirm(pool.instance(), session.holder, null, null, 180));
+            script.apply(new Command.Confirm(pool.instance(), session.holder, null, null, 180, Attachment.NONE));
         }
     }
 }

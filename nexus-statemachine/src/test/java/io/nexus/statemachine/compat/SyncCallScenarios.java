@@ -128,7 +128,7 @@ final class SyncCallScenarios {
         bng.tenant = 5;
         ApiSession session = pool.syncingSession().allocate();
         session.disconnect();
-        s.script().accept(new LearningCommand.Begin(Scenario.POOL, 1, 0, 0));
+        s.script().accept(new LearningCommand.Begin(Scenario.POOL, 1, 0, 0, 0));
         s.pause(1);
         bng.sendTable(session);
         s.pauseMillis(30_000, 30_001, 0);

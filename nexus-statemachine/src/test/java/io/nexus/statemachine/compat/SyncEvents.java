@@ -66,7 +66,7 @@ record SyncEvents(CommandScript script, Choices choose, WorkloadPool pool, List<
                     .limit(8)
                     .map(address -> new ListingStep.Entry(address, choose.of("", "", "ann")))
                     .toList();
-            if (script.apply(new ListingStep(action, pool.instance(), bng.name(), bng, token, 0, 0, entries))
+            if (script.apply(new ListingStep(action, pool.instance(), bng.name(), bng, token, 0, 0, entries, 0))
                     instanceof Outcome.Compared compared) {
                 token = compared.token();
                 compared.findings().forEach(finding -> addresses.add(finding.address()));

@@ -74,7 +74,7 @@ final class TimingScenarios {
         RadiusSession session = s.session(MAC);
         session.logIn();
         s.pause(1);
-        s.script().accept(new Command.Release(POOL, session.holder, null));
+        s.script().accept(new Command.Release(POOL, session.holder, null, 0, ""));
         s.pause(600, 200_000);
         s.maybe(() -> session.leaseSeconds = 200_000);
         session.update();
@@ -159,11 +159,11 @@ final class TimingScenarios {
     /** The BNG's own interval shows again soon after its row was written. */
     private static void recurringWait(Scenario s) {
         s.session(MAC).logIn();
-        s.script().accept(new ExpiryCommand.RelayHeartbeat(POOL, BNG_1, new Heartbeat(0, 300_000, true, false)));
+        s.script().accept(new ExpiryCommand.RelayHeartbeat(POOL, BNG_1, new Heartbeat(0, 300_000, true, false), null));
         s.pause(5, 4);
-        s.script().accept(new ExpiryCommand.RelayHeartbeat(POOL, BNG_1, new Heartbeat(0, 60_000, false, false)));
+        s.script().accept(new ExpiryCommand.RelayHeartbeat(POOL, BNG_1, new Heartbeat(0, 60_000, false, false), null));
         s.pause(0, 1);
-        s.script().accept(new ExpiryCommand.RelayHeartbeat(POOL, BNG_1, new Heartbeat(0, 300_000, true, false)));
+        s.script().accept(new ExpiryCommand.RelayHeartbeat(POOL, BNG_1, new Heartbeat(0, 300_000, true, false), null));
     }
 
     /** A recovery or a restore brings back a lease whose holder has another address by now, which starts a quarantine. */

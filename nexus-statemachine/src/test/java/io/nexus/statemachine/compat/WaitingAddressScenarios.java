@@ -10,6 +10,7 @@ import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.PoolTerms;
+import io.nexus.statemachine.model.Thresholds;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -149,8 +150,8 @@ final class WaitingAddressScenarios {
     /** Returns a pool that usually has no holds, so that only the wait keeps an address for its last subscriber. */
     private static PoolSpec spec(Scenario s) {
         int holdSeconds = s.oneOf(List.of(0, 3_600));
-        PoolTerms terms =
-                new PoolTerms(AllocPolicy.ROTATE, HoldPolicy.SOFT, holdSeconds, 0, 86_400, 60, 0, 86_400, false);
+        PoolTerms terms = new PoolTerms(
+                AllocPolicy.ROTATE, HoldPolicy.SOFT, holdSeconds, 0, 86_400, 60, 0, 86_400, false, Thresholds.NONE);
         return PoolSpecs.pool("q", "10.0.0.48/29", PoolSpec.DEFAULT_SPACE, 32, TTL_SECONDS, terms);
     }
 

@@ -84,7 +84,7 @@ final class DedupWindowTest {
     }
 
     private Outcome retry(long nowMillis, long commandId, long ageMillis) {
-        return apply(nowMillis, List.of(new Envelope(commandId, new Retry(PIN, ageMillis))))
+        return apply(nowMillis, List.of(new Envelope(commandId, new Retry(PIN, ageMillis, 0))))
                 .get(0);
     }
 

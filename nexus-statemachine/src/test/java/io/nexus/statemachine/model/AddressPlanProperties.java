@@ -83,20 +83,22 @@ class AddressPlanProperties {
                 ? Prefix.masked(family, 0, random.nextLong(1L << 32), length)
                 : Prefix.masked(family, random.nextLong(), random.nextLong(), length);
         Prefix gateway = random.nextBoolean() ? null : inside(random, cidr).first();
-        return new PoolSpec("pool", "default", cidr, unitLength, gateway, exclusions, List.of(), 0, Map.of());
+        return new PoolSpecBuilder("pool", "default", cidr, unitLength, gateway, exclusions, List.of(), 0, Map.of())
+                .build();
     }
 
     private static PoolSpec spec(PoolSpec bare, List<AddressRange> exclusions) {
-        return new PoolSpec(
-                bare.id(),
-                bare.space(),
-                bare.cidr(),
-                bare.unitLength(),
-                bare.gateway(),
-                exclusions,
-                List.of(),
-                0,
-                Map.of());
+        return new PoolSpecBuilder(
+                        bare.id(),
+                        bare.space(),
+                        bare.cidr(),
+                        bare.unitLength(),
+                        bare.gateway(),
+                        exclusions,
+                        List.of(),
+                        0,
+                        Map.of())
+                .build();
     }
 
     private static AddressRange inside(SplittableRandom random, Prefix cidr) {

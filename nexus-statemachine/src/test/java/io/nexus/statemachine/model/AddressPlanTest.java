@@ -95,18 +95,21 @@ class AddressPlanTest {
     }
 
     static PoolSpec spec(String cidr, int unitLength, @Nullable String gateway, String... exclusions) {
-        return new PoolSpec(
-                "pool",
-                PoolSpec.DEFAULT_SPACE,
-                prefix(cidr),
-                unitLength,
-                gateway == null ? null : AddressText.parseAddress(gateway).get(),
-                Stream.of(exclusions)
-                        .map(text -> AddressRange.parse(text).get())
-                        .toList(),
-                List.of(),
-                0,
-                Map.of());
+        return new PoolSpecBuilder(
+                        "pool",
+                        PoolSpec.DEFAULT_SPACE,
+                        prefix(cidr),
+                        unitLength,
+                        gateway == null
+                                ? null
+                                : AddressText.parseAddress(gateway).get(),
+                        Stream.of(exclusions)
+                                .map(text -> AddressRange.parse(text).get())
+                                .toList(),
+                        List.of(),
+                        0,
+                        Map.of())
+                .build();
     }
 
     private static Prefix prefix(String text) {

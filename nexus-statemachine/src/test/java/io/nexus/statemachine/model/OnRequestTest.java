@@ -7,7 +7,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class OnRequestTest {
-    private final PoolSpec pool = new PoolSpec(
+    private final PoolSpec pool = new PoolSpecBuilder(
                     "homes",
                     "default",
                     AddressText.parsePrefix("10.0.0.0/24").get(),
@@ -17,6 +17,7 @@ class OnRequestTest {
                     List.of(),
                     0,
                     Map.of())
+            .build()
             .withOptions(
                     PoolOptions.DEFAULT.withOnRequest(List.of(range("10.0.0.120-10.0.0.130"), range("10.0.0.200"))));
 

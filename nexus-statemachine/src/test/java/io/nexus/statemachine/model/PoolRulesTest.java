@@ -70,16 +70,17 @@ class PoolRulesTest {
 
     @Test
     void pool_withManyMistakes_hasAllOfThem() {
-        PoolSpec spec = new PoolSpec(
-                "",
-                "a space",
-                prefix("10.0.0.0/24"),
-                24,
-                prefix("10.0.0.0/25"),
-                List.of(range("10.0.1.0/24"), range("10.0.0.8"), range("10.0.0.250-10.0.1.3")),
-                List.of(prefix("9.9.9.0/24")),
-                PoolRules.TTL_SECONDS_MAX + 1,
-                Map.of("", "x", "key", "line\nbreak"));
+        PoolSpec spec = new PoolSpecBuilder(
+                        "",
+                        "a space",
+                        prefix("10.0.0.0/24"),
+                        24,
+                        prefix("10.0.0.0/25"),
+                        List.of(range("10.0.1.0/24"), range("10.0.0.8"), range("10.0.0.250-10.0.1.3")),
+                        List.of(prefix("9.9.9.0/24")),
+                        PoolRules.TTL_SECONDS_MAX + 1,
+                        Map.of("", "x", "key", "line\nbreak"))
+                .build();
 
         assertThat(PoolRules.problems(spec))
                 .extracting(FieldProblem::field)
@@ -144,7 +145,8 @@ class PoolRulesTest {
 
     private static PoolSpec spec(
             List<AddressRange> exclusions, List<Prefix> dns, long ttl, Map<String, String> metadata) {
-        return new PoolSpec("p", "default", prefix("10.0.0.0/24"), 32, null, exclusions, dns, ttl, metadata);
+        return new PoolSpecBuilder("p", "default", prefix("10.0.0.0/24"), 32, null, exclusions, dns, ttl, metadata)
+                .build();
     }
 
     private static Prefix prefix(String text) {

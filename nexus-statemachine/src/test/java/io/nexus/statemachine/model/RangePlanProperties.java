@@ -38,7 +38,8 @@ class RangePlanProperties {
 
     private static PoolSpec spec(Bounds own, Bounds staying, PoolOptions options) {
         Prefix subnet = new Prefix(Family.IPV4, 0, BASE, 24);
-        return new PoolSpec("p", "default", subnet, 32, null, List.of(), List.of(), 0, Map.of())
+        return new PoolSpecBuilder("p", "default", subnet, 32, null, List.of(), List.of(), 0, Map.of())
+                .build()
                 .withOptions(options)
                 .withRange(
                         new PoolRange(own.range(), subnet, own.range(), own.equals(staying) ? null : staying.range()));

@@ -17,7 +17,7 @@ class ShrunkPlanProperties {
     }
 
     private static PoolSpec spec(Prefix cidr) {
-        return new PoolSpec("p", "default", cidr, 32, null, List.of(), List.of(), 0, Map.of());
+        return new PoolSpecBuilder("p", "default", cidr, 32, null, List.of(), List.of(), 0, Map.of()).build();
     }
 
     @Test

@@ -9,8 +9,9 @@ import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.PoolEntry;
-import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.PoolSpecBuilder;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Stage;
 import java.util.HexFormat;
@@ -23,12 +24,22 @@ class AllocationRowTest {
     private static final long NOW = 1_790_000_000_000L;
 
     private static AllocationRow lease(Identity owner, byte[] mac) {
-        return new AllocationRow(
-                AllocType.SESSION, 3, 1, 123_456, 0x0123456789abcdefL, owner, mac, NOW, NOW + 60_000, NOW + 3_660_000);
+        return new AllocationRowBuilder(
+                        AllocType.SESSION,
+                        3,
+                        1,
+                        123_456,
+                        0x0123456789abcdefL,
+                        owner,
+                        mac,
+                        NOW,
+                        NOW + 60_000,
+                        NOW + 3_660_000)
+                .build();
     }
 
     private static AllocationRow permanent(Identity owner, byte[] mac) {
-        return new AllocationRow(AllocType.PERMANENT, 1, 0, 1, -1L, owner, mac, NOW, NOW, 0);
+        return new AllocationRowBuilder(AllocType.PERMANENT, 1, 0, 1, -1L, owner, mac, NOW, NOW, 0).build();
     }
 
     /** Durable format: a change needs a new version byte, not a new vector. */
@@ -57,7 +68,8 @@ class AllocationRowTest {
                 Stage.ACTIVE,
                 new Attachment("bng-2", ""),
                 NOW + 60_000,
-                given.leaseMillis());
+                given.leaseMillis(),
+                LeaseUsage.NONE);
         assertThat(HexFormat.of().formatHex(moved.encode()))
                 .isEqualTo("03850d7375622d303030303030303031021b44113ab705626e672d3200"
                         + "0301c0c4070123456789abcdef80d8c1a28c34e0d40380dddb01e0d403");
@@ -84,7 +96,8 @@ class AllocationRowTest {
                 Stage.ACTIVE,
                 Attachment.NONE,
                 NOW,
-                3_600_000);
+                3_600_000,
+                LeaseUsage.NONE);
         assertThat(HexFormat.of().formatHex(kept.encode()))
                 .isEqualTo("04050d7375622d303030303030303031021b44113ab7"
                         + "0301c0c4070123456789abcdef80d8c1a28c34c0a907a088d80100" + "80dddb01");
@@ -107,33 +120,16 @@ class AllocationRowTest {
                 permanent(v6, new byte[0]),
                 permanent(new Identity("x", new byte[0], 5), MAC),
                 permanent(new Identity("y".repeat(256), new byte[128], 0), new byte[0]),
-                new AllocationRow(
-                        AllocType.SESSION,
-                        1,
-                        1,
-                        1,
-                        1,
-                        v6,
-                        MAC,
-                        NOW,
-                        NOW,
-                        NOW + 60_000,
-                        Stage.OFFERED_AGAIN,
-                        new Attachment("bng-1", "")),
-                new AllocationRow(
-                        AllocType.SESSION,
-                        1,
-                        1,
-                        1,
-                        1,
-                        v6,
-                        MAC,
-                        NOW,
-                        NOW,
-                        NOW + 60_000,
-                        Stage.OFFERED_KEPT,
-                        Attachment.NONE),
-                new AllocationRow(AllocType.STICKY, 1, 1, 1, 1, Identity.of("z"), MAC, 0, 0, Long.MAX_VALUE))) {
+                new AllocationRowBuilder(AllocType.SESSION, 1, 1, 1, 1, v6, MAC, NOW, NOW, NOW + 60_000)
+                        .stage(Stage.OFFERED_AGAIN)
+                        .attachment(new Attachment("bng-1", ""))
+                        .build(),
+                new AllocationRowBuilder(AllocType.SESSION, 1, 1, 1, 1, v6, MAC, NOW, NOW, NOW + 60_000)
+                        .stage(Stage.OFFERED_KEPT)
+                        .attachment(Attachment.NONE)
+                        .build(),
+                new AllocationRowBuilder(AllocType.STICKY, 1, 1, 1, 1, Identity.of("z"), MAC, 0, 0, Long.MAX_VALUE)
+                        .build())) {
             assertThat(AllocationRow.decode(row.encode()))
                     .usingRecursiveComparison()
                     .isEqualTo(row);
@@ -155,13 +151,14 @@ class AllocationRowTest {
     @Test
     void row_thatCannotBe_isRefused() {
         Identity owner = Identity.of("a");
-        assertThatThrownBy(() -> new AllocationRow(AllocType.SESSION, 2, 1, 1, 1, owner, MAC, 1, 1, 2))
+        assertThatThrownBy(() -> new AllocationRowBuilder(AllocType.SESSION, 2, 1, 1, 1, owner, MAC, 1, 1, 2).build())
                 .hasMessageContaining("odd");
-        assertThatThrownBy(() -> new AllocationRow(AllocType.SESSION, 1, 1, 1, 1, owner, MAC, 1, 1, 0))
+        assertThatThrownBy(() -> new AllocationRowBuilder(AllocType.SESSION, 1, 1, 1, 1, owner, MAC, 1, 1, 0).build())
                 .hasMessageContaining("deadline");
-        assertThatThrownBy(() -> new AllocationRow(AllocType.PERMANENT, 1, 1, 1, 1, owner, MAC, 1, 1, 5))
+        assertThatThrownBy(() -> new AllocationRowBuilder(AllocType.PERMANENT, 1, 1, 1, 1, owner, MAC, 1, 1, 5).build())
                 .hasMessageContaining("deadline");
-        assertThatThrownBy(() -> new AllocationRow(AllocType.SESSION, 1, 1, 1, 1, owner, new byte[5], 1, 1, 2))
+        assertThatThrownBy(() ->
+                        new AllocationRowBuilder(AllocType.SESSION, 1, 1, 1, 1, owner, new byte[5], 1, 1, 2).build())
                 .hasMessageContaining("MAC");
     }
 
@@ -202,6 +199,8 @@ class AllocationRowTest {
 
     private static PoolEntry pool(Prefix cidr, int unitLength) {
         return new PoolEntry(
-                new PoolSpec("p", "default", cidr, unitLength, null, List.of(), List.of(), 0, Map.of()), 1, 1);
+                new PoolSpecBuilder("p", "default", cidr, unitLength, null, List.of(), List.of(), 0, Map.of()).build(),
+                1,
+                1);
     }
 }

@@ -20,8 +20,11 @@ import org.junit.jupiter.api.Test;
 final class ClaimRowProperties {
     private static final Identity ANN = Identity.of("ann");
     private static final Attachment OWNER = new Attachment("bng-1", "port");
-    private static final AllocationRow LEASE = new AllocationRow(
-            AllocType.SESSION, 99, 1, 5, 7, ANN, new byte[0], 1_000, 2_000, 9_000, Stage.ACTIVE, OWNER);
+    private static final AllocationRow LEASE = new AllocationRowBuilder(
+                    AllocType.SESSION, 99, 1, 5, 7, ANN, new byte[0], 1_000, 2_000, 9_000)
+            .stage(Stage.ACTIVE)
+            .attachment(OWNER)
+            .build();
 
     @Test
     void claims_surviveInALeaseAndInASuspectAddress() {

@@ -21,19 +21,11 @@ class CutoffsRowTest {
             new Cutoff("bng-1", 1, 300, 1_790_000_000_000L, 200_000, 4_096), new Cutoff("bng-2", 2, 7, 0, 1, 0)));
 
     private static AllocationRow row(String gateway, int incarnation, long seq) {
-        return new AllocationRow(
-                AllocType.SESSION,
-                1,
-                incarnation,
-                seq,
-                5,
-                Identity.of("walter"),
-                new byte[0],
-                1,
-                1,
-                2,
-                Stage.ACTIVE,
-                gateway.isEmpty() ? Attachment.NONE : new Attachment(gateway, ""));
+        return new AllocationRowBuilder(
+                        AllocType.SESSION, 1, incarnation, seq, 5, Identity.of("walter"), new byte[0], 1, 1, 2)
+                .stage(Stage.ACTIVE)
+                .attachment(gateway.isEmpty() ? Attachment.NONE : new Attachment(gateway, ""))
+                .build();
     }
 
     @Test

@@ -58,7 +58,10 @@ class LeaseIdentifiersTest {
         Attachment attachment = (set & 16) == 0 ? Attachment.NONE : new Attachment("bng", "circuit");
         AccessLine line = new AccessLine(set & 32, 0, 1 + (set & 64), 0, 0, 0, 0, 0, 0);
         long deadline = type == AllocType.PERMANENT ? 0 : 2 * millis + 1;
-        return new AllocationRow(type, 1, 0, 0, 7, holder, mac, 0, millis, deadline, Stage.ACTIVE, attachment)
+        return new AllocationRowBuilder(type, 1, 0, 0, 7, holder, mac, 0, millis, deadline)
+                .stage(Stage.ACTIVE)
+                .attachment(attachment)
+                .build()
                 .withUsage(new LeaseUsage(new LeaseUsage.Binding(line, 1, false, 0, 0), List.of(), millis), 0, millis)
                 .encode();
     }

@@ -19,8 +19,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RecentRowTest {
-    private static final AllocationRow ROW =
-            new AllocationRow(AllocType.SESSION, 5, 1, 9, 0xa1L, Identity.of("alice"), new byte[6], 1000, 2000, 62_000);
+    private static final AllocationRow ROW = new AllocationRowBuilder(
+                    AllocType.SESSION, 5, 1, 9, 0xa1L, Identity.of("alice"), new byte[6], 1000, 2000, 62_000)
+            .build();
     private static final RecentRow RECENT = new RecentRow(
             1_790_000_000_000L,
             List.of(

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 final class RecoveryRowTest {
     @Test
     void incarnation_isLimitedToTheRangeThatCanBeEncoded() {
-        RecoveryRow highest = new RecoveryRow(Integer.MAX_VALUE, true, 1, 2, 3);
+        RecoveryRow highest = new RecoveryRow(Integer.MAX_VALUE, true, 1, 2, 3, 0);
         byte[] bytes = highest.encode();
         assertThat(RecoveryRow.decode(bytes)).isEqualTo(highest);
 

@@ -9,7 +9,8 @@ import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
 class ReservationRowTest {
-    private static final ReservationRow ROW = new ReservationRow(Claimant.subscriber("vip"), 1_700_000_000_000L);
+    private static final ReservationRow ROW =
+            new ReservationRow(Claimant.subscriber("vip"), 1_700_000_000_000L, null, 0);
 
     @Test
     void row_isReadBack_andNeverHalf() {
@@ -24,7 +25,7 @@ class ReservationRowTest {
     @Test
     void rowOfVersion1_doesNotSaySinceWhen() {
         byte[] old = {1, 0, 3, 'v', 'i', 'p'};
-        assertThat(ReservationRow.decode(old)).isEqualTo(new ReservationRow(ROW.claimant(), 0));
+        assertThat(ReservationRow.decode(old)).isEqualTo(new ReservationRow(ROW.claimant(), 0, null, 0));
     }
 
     @Test

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Identity;
-import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.AllocationRowBuilder;
 import io.nexus.statemachine.rows.LineKeys;
 import io.nexus.statemachine.rows.NexusIndexRule;
 import io.nexus.statemachine.rows.RowKeys;
@@ -52,7 +52,9 @@ final class CrowdIndexTest {
     }
 
     private static byte[] row(int line) {
-        return new AllocationRow(AllocType.PERMANENT, 1, 1, 1, line, identity(line), new byte[0], 1, 1, 0).encode();
+        return new AllocationRowBuilder(AllocType.PERMANENT, 1, 1, 1, line, identity(line), new byte[0], 1, 1, 0)
+                .build()
+                .encode();
     }
 
     private void commit(int segment, List<RowUpdate> updates) {

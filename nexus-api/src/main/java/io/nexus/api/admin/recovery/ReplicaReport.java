@@ -36,35 +36,6 @@ record ReplicaReport(
         List<PendingOrphanStore.RecoveryId> savedRecoveries,
         @Nullable List<LogSummary> logs) {
 
-    /** Creates a report without saved orphans or log summaries. */
-    ReplicaReport(
-            String nodeId,
-            String name,
-            boolean reachable,
-            @Nullable Position position,
-            boolean intact,
-            Branches branches,
-            int hostedIncarnation,
-            boolean readyLeader,
-            long logEnd,
-            long highestPeerSeq,
-            boolean unsettled) {
-        this(
-                nodeId,
-                name,
-                reachable,
-                position,
-                intact,
-                branches,
-                hostedIncarnation,
-                readyLeader,
-                logEnd,
-                highestPeerSeq,
-                unsettled,
-                List.of(),
-                null);
-    }
-
     /**
      * Adds the log summaries. A node that never stored a row counts as an empty replica at {@code genesis}, provided
      * that its log starts there.
@@ -88,7 +59,8 @@ record ReplicaReport(
     }
 
     static ReplicaReport unreachable(String nodeId, String name) {
-        return new ReplicaReport(nodeId, name, false, null, false, Branches.NONE, 0, false, -1, 0, false);
+        return new ReplicaReport(
+                nodeId, name, false, null, false, Branches.NONE, 0, false, -1, 0, false, List.of(), null);
     }
 
     boolean usable() {

@@ -5,8 +5,6 @@ import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.statemachine.model.Credential;
-import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -17,25 +15,6 @@ import java.util.function.Supplier;
 public final class CallContextFactory {
     private final CallContext.Caller unlimited;
     private final RevocationFence fence;
-
-    /** Creates a factory for a cluster without credentials. */
-    public CallContextFactory(PoolDirectory directory, PoolResolver resolver, CommandIds ids) {
-        this(directory, resolver, ids, List::of);
-    }
-
-    /** Creates a factory whose callers' credentials never end. */
-    public CallContextFactory(
-            PoolDirectory directory, PoolResolver resolver, CommandIds ids, Supplier<List<Credential>> credentials) {
-        this(
-                directory,
-                resolver,
-                ids,
-                credentials,
-                new RevocationFence(
-                        new RevocationFence.Sources(
-                                List::of, () -> 0, List::of, InstantSource.system(), System::nanoTime),
-                        Duration.ZERO));
-    }
 
     /** Takes the node's unrestricted components. */
     public CallContextFactory(

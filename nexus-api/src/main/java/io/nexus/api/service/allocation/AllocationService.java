@@ -32,6 +32,7 @@ import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
@@ -382,7 +383,8 @@ public final class AllocationService {
                                                     allocation.holder(),
                                                     idempotency.requestId()),
                                     idempotency,
-                                    pool -> new Command.Renew(allocation.instance(), allocation.holder(), ttl),
+                                    pool -> new Command.Renew(
+                                            allocation.instance(), allocation.holder(), ttl, 0, Attachment.NONE),
                                     context)))
                     .thenApply(all -> all.stream()
                             .map(result -> new Renewed(firstView(result), result.token()).requestedAs(subscriber))

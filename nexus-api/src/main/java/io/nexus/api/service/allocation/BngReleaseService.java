@@ -243,7 +243,7 @@ public final class BngReleaseService {
 
         /** A segment that has just been restored may not know its level yet, so the command carries it. */
         private Command releaseOfAll(PoolEntry pool) {
-            Command release = new ReleaseGateway(pool.instance(), bngId);
+            Command release = new ReleaseGateway(pool.instance(), bngId, 0, ReleaseGateway.UNDIVIDED);
             return new ClaimCommand.Call(
                     release, new ClaimCommand.Caller(context.scope().tenant(), false, FeatureLevel.LEVEL_4));
         }
@@ -261,7 +261,13 @@ public final class BngReleaseService {
                                     pool.spec().id(),
                                     0,
                                     (found, from) -> new SessionCommand.EndBngSessions(
-                                            pool.instance(), row.bng(), false, now - row.expectedMillis(), from))
+                                            pool.instance(),
+                                            row.bng(),
+                                            false,
+                                            now - row.expectedMillis(),
+                                            from,
+                                            0,
+                                            false))
                             .thenApply(more -> more.plus(earlier)));
                 }
             }

@@ -10,6 +10,7 @@ import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.api.v1.ExplainRequest;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome.Predicted;
+import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
@@ -75,7 +76,13 @@ public final class DryRunService {
                         poolId,
                         context.ids().next(),
                         pool -> new Command.DryRun(new Command.Allocate(
-                                pool.instance(), holder, mac, RequestValidator.requested(ip, pool.spec()), null, 0)),
+                                pool.instance(),
+                                holder,
+                                mac,
+                                RequestValidator.requested(ip, pool.spec()),
+                                null,
+                                0,
+                                Attachment.NONE)),
                         context);
         return Futures.either(
                 submitted,

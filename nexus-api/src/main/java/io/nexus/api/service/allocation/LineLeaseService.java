@@ -131,8 +131,8 @@ public final class LineLeaseService {
 
     /** True if the pool's leader would give the subscriber a reserved address. */
     public CompletableFuture<Boolean> hasReservation(String subscriber, String poolId, CallContext context) {
-        Function<PoolEntry, Command> dryRun = pool -> new Command.DryRun(
-                new Command.Allocate(pool.instance(), Identity.of(subscriber), new byte[0], null, null, 0));
+        Function<PoolEntry, Command> dryRun = pool -> new Command.DryRun(new Command.Allocate(
+                pool.instance(), Identity.of(subscriber), new byte[0], null, null, 0, Attachment.NONE));
         return access.commands()
                 .submit(poolId, context.ids().next(), dryRun, context)
                 .handle((result, thrown) -> result != null

@@ -66,7 +66,7 @@ record ReleaseSpec(
 
     /** Builds the command for an allocation that the node has found, and whose generation the caller has therefore not stated. */
     static Command commandFor(Allocation found, CallContext context) {
-        Command release = new Command.Release(found.instance(), found.holder(), found.prefix(), found.generation());
+        Command release = new Command.Release(found.instance(), found.holder(), found.prefix(), found.generation(), "");
         ClaimCommand.Caller caller = withBngRole(context);
         return caller == null ? release : new ClaimCommand.Call(release, true, null, caller);
     }
@@ -102,7 +102,8 @@ record ReleaseSpec(
             return ClaimCommand.Call.throughGroup(step, hasBindingGeneration, hasOtherToken ? null : token);
         }
         return isDecline || !bng.isEmpty() || hasBindingGeneration
-                ? new ClaimCommand.Call(step, hasBindingGeneration, hasOtherToken ? null : token)
+                ? new ClaimCommand.Call(
+                        step, hasBindingGeneration, hasOtherToken ? null : token, ClaimCommand.Caller.PLAIN)
                 : step;
     }
 }

@@ -82,7 +82,7 @@ final class StaticRelease {
         CommandRouter router = access.router();
         long pinId = context.ids().of("release statics", Long.toString(firstCommandId), idempotency.requestId());
         // Only a known command id passes as a retry beyond the window.
-        Command probe = new Retry(new Pin(List.of()), DedupCommand.WINDOW_MILLIS_MAX);
+        Command probe = new Retry(new Pin(List.of()), DedupCommand.WINDOW_MILLIS_MAX, 0);
         return pinWith(
                 pinId,
                 found -> router.submit(segment, firstCommandId, probe, context)

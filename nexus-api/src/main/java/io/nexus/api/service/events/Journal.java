@@ -8,6 +8,7 @@ import io.nexus.api.peer.v1.JournalQuery;
 import io.nexus.api.peer.v1.JournalServiceGrpc;
 import io.nexus.api.service.access.Scope;
 import io.nexus.statemachine.model.Credential;
+import io.nexus.statemachine.model.Grants;
 import java.nio.file.Path;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -92,8 +93,8 @@ public final class Journal extends JournalServiceGrpc.JournalServiceImplBase imp
 
     JournalEntries read(JournalQuery query) {
         CallerLimits limits = query.getCaller();
-        Scope reader = scopes.apply(
-                new Credential.Limits(limits.getPoolsList(), limits.getSpacesList(), limits.getIspsList()));
+        Scope reader = scopes.apply(new Credential.Limits(
+                limits.getPoolsList(), limits.getSpacesList(), limits.getIspsList(), Grants.NONE, ""));
         JournalEntries.Builder entries = JournalEntries.newBuilder().setNodeId(selfId);
         if (query.hasEvents()) {
             entries.addAllEvents(events.read(query.getEvents(), reader));

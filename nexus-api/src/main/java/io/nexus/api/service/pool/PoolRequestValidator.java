@@ -7,6 +7,7 @@ import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.FieldProblem;
 import io.nexus.statemachine.model.Ids;
+import io.nexus.statemachine.model.PoolExtent;
 import io.nexus.statemachine.model.PoolOptions;
 import io.nexus.statemachine.model.PoolRange;
 import io.nexus.statemachine.model.PoolRules;
@@ -54,7 +55,11 @@ public final class PoolRequestValidator {
                                 .toList(),
                         pool.defaultTtlSeconds(),
                         pool.metadata(),
-                        terms(pool.terms()))
+                        terms(pool.terms()),
+                        cidr,
+                        0,
+                        PoolExtent.of(cidr),
+                        PoolOptions.DEFAULT)
                 .withReplicas(replicas(pool.replicas()))
                 .withOptions(options(pool.options()));
         PoolSpec withAddresses = addresses.applyTo(spec);

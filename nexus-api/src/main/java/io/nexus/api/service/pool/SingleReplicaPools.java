@@ -17,9 +17,6 @@ import org.jspecify.annotations.Nullable;
  * Chooses the candidate nodes for a single-replica pool, and reports which node stores one. Thread-safe; never blocks.
  */
 public record SingleReplicaPools(ClusterView cluster, ReplicationFactor replication) {
-    public SingleReplicaPools(ClusterView cluster, int replication) {
-        this(cluster, ReplicationFactor.fixed(replication));
-    }
 
     /** Treats a replica count that equals the cluster's replication factor as the default. */
     Requests.NewPool normalizeReplicas(Requests.NewPool request) {

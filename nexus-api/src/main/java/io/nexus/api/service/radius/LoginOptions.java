@@ -36,6 +36,7 @@ public record LoginOptions(
         LoginPolicy ofIsp = isp == null ? LoginPolicy.DEFAULT : isp.loginPolicy();
         return new LoginPolicy(
                 rejectsSecondLine == null ? ofIsp.rejectSecondLine() : rejectsSecondLine,
-                admitsPartial == null ? ofIsp.admitPartial() : admitsPartial);
+                admitsPartial == null ? ofIsp.admitPartial() : admitsPartial,
+                false);
     }
 }

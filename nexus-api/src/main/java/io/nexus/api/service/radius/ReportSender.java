@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Proposes one accounting report to pools, and keeps each pool's result. Its caller runs one step at a time, so it needs no lock. */
 final class ReportSender {
-    private static final Reported NOTHING = new Reported(List.of(), List.of(), false, null);
+    private static final Reported NOTHING = new Reported(List.of(), List.of(), false, null, null);
 
     private final LineLeaseService leases;
     private final RadiusSessions records;

@@ -41,11 +41,6 @@ public record ReplicaFreshness(
     /** The bound is generous, because pools, ISPs and segments are rarely created. */
     private static final long CATALOGUE_STALENESS_MAX_MILLIS = 3_000;
 
-    /** Creates an instance that knows the staleness from heartbeats only. */
-    public ReplicaFreshness(NodeStore store, ClusterView cluster, RaftGroupView raftGroups, ConsistencyWaiter waiter) {
-        this(store, cluster, raftGroups, waiter, Map.of());
-    }
-
     /**
      * Waits until the replicas are as fresh as requested, and returns an instance that reports the improved staleness.
      *

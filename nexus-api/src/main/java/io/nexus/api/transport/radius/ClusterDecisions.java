@@ -78,12 +78,6 @@ public final class ClusterDecisions implements RadiusDecisions {
     private final LogLimiter refusalLog = new LogLimiter(LOG_INTERVAL);
     private final LogLimiter skipLog = new LogLimiter(LOG_INTERVAL);
 
-    /** Creates decisions that know only the entry of each packet. */
-    public ClusterDecisions(
-            RadiusServices services, AccessControl access, Duration timeout, Meters meters, String nodeName) {
-        this(services, access, timeout, meters, nodeName, () -> new RadiusClients(List.of()));
-    }
-
     /** @param timeout the time that the cluster has for one login or report */
     public ClusterDecisions(
             RadiusServices services,

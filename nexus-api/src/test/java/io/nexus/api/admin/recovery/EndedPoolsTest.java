@@ -69,7 +69,7 @@ class EndedPoolsTest {
         store.segment(0).commit(at(0, 1), catalogue);
         List<RowUpdate> pools = new ArrayList<>();
         for (PoolEntry pool : List.of(same, gone, sealed, before, young)) {
-            byte[] row = new PoolRow(pool, pool.equals(sealed)).encode();
+            byte[] row = new PoolRow(pool, pool.equals(sealed), 0).encode();
             pools.add(new RowUpdate(RowKeys.pool(pool.instance()), null, row));
         }
         store.segment(SEGMENT).commit(at(SEGMENT, 2), pools);

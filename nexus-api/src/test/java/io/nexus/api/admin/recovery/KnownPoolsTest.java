@@ -10,6 +10,7 @@ import io.nexus.statemachine.command.PoolsPage;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.PoolSpecBuilder;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -20,16 +21,17 @@ final class KnownPoolsTest {
     private static final PoolEntry OFFICES = pool("offices", 4);
 
     private static PoolEntry pool(String id, int instance) {
-        PoolSpec spec = new PoolSpec(
-                id,
-                "default",
-                AddressText.parsePrefix("10.0.0.0/24").get(),
-                32,
-                null,
-                List.of(),
-                List.of(),
-                0,
-                Map.of());
+        PoolSpec spec = new PoolSpecBuilder(
+                        id,
+                        "default",
+                        AddressText.parsePrefix("10.0.0.0/24").get(),
+                        32,
+                        null,
+                        List.of(),
+                        List.of(),
+                        0,
+                        Map.of())
+                .build();
         return new PoolEntry(spec, instance, 1);
     }
 

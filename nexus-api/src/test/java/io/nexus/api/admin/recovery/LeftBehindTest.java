@@ -15,6 +15,7 @@ import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Incarnation;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.AllocationRowBuilder;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.storage.InMemoryNodeStore;
 import io.nexus.statemachine.storage.RowUpdate;
@@ -105,7 +106,8 @@ class LeftBehindTest {
     @Test
     void whatAnotherIncarnationUnderTheSameNumberGave_isWrittenDown() throws IOException {
         Identity anna = Identity.of("anna");
-        AllocationRow row = new AllocationRow(AllocType.PERMANENT, 1, 2, 1, 7, anna, new byte[0], 10, 10, 0);
+        AllocationRow row =
+                new AllocationRowBuilder(AllocType.PERMANENT, 1, 2, 1, 7, anna, new byte[0], 10, 10, 0).build();
         Position other = new Position(SEGMENT, 2, 9, 1, 1, 5, 1_000, Digest.ZERO, 0);
         store.segment(SEGMENT).commit(other, List.of(new RowUpdate(RowKeys.allocation(1, 9), null, row.encode())));
         assertThat(left(new RecoveryFiles(dir), 0, 2)).containsExactly("anna");

@@ -13,6 +13,7 @@ import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Incarnation;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.AllocationRowBuilder;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.NexusIndexRule;
 import io.nexus.statemachine.rows.RowKeys;
@@ -59,13 +60,15 @@ class OrphanSearchTest {
     }
 
     private static AllocationRow of(String subscriber) {
-        return new AllocationRow(
-                AllocType.PERMANENT, 1, 1, 1, 7, Identity.of(subscriber), new byte[0], 1_000, 1_000, 0);
+        return new AllocationRowBuilder(
+                        AllocType.PERMANENT, 1, 1, 1, 7, Identity.of(subscriber), new byte[0], 1_000, 1_000, 0)
+                .build();
     }
 
     private static AllocationRow lease(long renewedAt, long expiresAt) {
         Identity owner = Identity.of("walter");
-        return new AllocationRow(AllocType.SESSION, 1, 1, 1, 7, owner, new byte[0], 1_000, renewedAt, expiresAt);
+        return new AllocationRowBuilder(AllocType.SESSION, 1, 1, 1, 7, owner, new byte[0], 1_000, renewedAt, expiresAt)
+                .build();
     }
 
     private static FormerRow formerOf(String subscriber) {

@@ -18,6 +18,7 @@ import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Incarnation;
 import io.nexus.statemachine.model.Orphan;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.AllocationRowBuilder;
 import io.nexus.statemachine.rows.NexusIndexRule;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.storage.InMemoryNodeStore;
@@ -57,7 +58,7 @@ class OrphansTest implements OrphanCollector.Nodes {
     private ReplicaReport copy(String id, Position at, Branches branches, RowUpdate... rows) {
         Position first = new Position(SEGMENT, at.incarnation(), at.nonce(), 1, 1, 5, 0, Digest.ZERO, 0);
         Objects.requireNonNull(copies.get(id)).segment(SEGMENT).commit(first, List.of(rows));
-        return new ReplicaReport(id, id, true, at, true, branches, 1, false, -1, 0, false);
+        return new ReplicaReport(id, id, true, at, true, branches, 1, false, -1, 0, false, List.of(), null);
     }
 
     @Override
@@ -74,7 +75,8 @@ class OrphansTest implements OrphanCollector.Nodes {
 
     private static void writeDown(RecoveryFiles files, int segment, int incarnation) {
         Identity owner = Identity.of("anna");
-        AllocationRow row = new AllocationRow(AllocType.PERMANENT, 1, 1, 5, 7, owner, new byte[0], 10, 10, 0);
+        AllocationRow row =
+                new AllocationRowBuilder(AllocType.PERMANENT, 1, 1, 5, 7, owner, new byte[0], 10, 10, 0).build();
         writeDown(files, segment, incarnation, owner, row.encode());
     }
 
@@ -88,8 +90,8 @@ class OrphansTest implements OrphanCollector.Nodes {
 
     private static RebuildPlan plan(boolean unsettled) {
         Position position = new Position(SEGMENT, BEGUN, NONCE, 20, 1, 30, 0, Digest.ZERO, 0);
-        ReplicaReport source =
-                new ReplicaReport("n2", "n2", true, position, true, Branches.NONE, 0, false, -1, 0, unsettled);
+        ReplicaReport source = new ReplicaReport(
+                "n2", "n2", true, position, true, Branches.NONE, 0, false, -1, 0, unsettled, List.of(), null);
         return new RebuildPlan(
                 SEGMENT,
                 RebuildPlan.Verdict.LOST,
@@ -134,8 +136,9 @@ class OrphansTest implements OrphanCollector.Nodes {
     @CsvSource({"2, 260, 300", "1, 230, 200"})
     void whatWasGivenSinceTheOlderCopy_isFound_whereTheSegmentGoesOnFromThat(int incarnation, long seq, long end)
             throws Exception {
-        AllocationRow row = new AllocationRow(
-                AllocType.PERMANENT, 1, incarnation, seq, 7, Identity.of("anna"), new byte[0], 10, 10, 0);
+        AllocationRow row = new AllocationRowBuilder(
+                        AllocType.PERMANENT, 1, incarnation, seq, 7, Identity.of("anna"), new byte[0], 10, 10, 0)
+                .build();
         RowUpdate given = new RowUpdate(RowKeys.allocation(1, 9), null, row.encode());
         ReplicaReport older = copy("n2", new Position(SEGMENT, 1, 9, end, 1, end, 0, Digest.ZERO, 0), Branches.NONE);
         ReplicaReport newer = copy(

@@ -32,7 +32,9 @@ class RebuildPlanTest {
                 false,
                 hosted == 0 ? -1 : position.index(),
                 0,
-                false);
+                false,
+                List.of(),
+                null);
     }
 
     private static ReplicaReport copy(String id, long seq, int hosted) {
@@ -50,16 +52,16 @@ class RebuildPlanTest {
     @Test
     void aMajority_orSomebodyWhoLeads_isHealthy() {
         assertThat(plan(copy("a", 5, 1), copy("b", 5, 1), gone("c")).verdict()).isEqualTo(Verdict.HEALTHY);
-        ReplicaReport leader =
-                new ReplicaReport("d", "d", true, at(1, 9, 5), true, Branches.NONE, 1, true, 15, 0, false);
+        ReplicaReport leader = new ReplicaReport(
+                "d", "d", true, at(1, 9, 5), true, Branches.NONE, 1, true, 15, 0, false, List.of(), null);
         assertThat(plan(gone("a"), gone("b"), copy("c", 5, 1), leader).verdict())
                 .isEqualTo(Verdict.HEALTHY);
     }
 
     @Test
     void leader_mayBeAboutToStepDown_onlyIfNoMajorityIsVisible() {
-        ReplicaReport leader =
-                new ReplicaReport("a", "a", true, at(1, 9, 5), true, Branches.NONE, 1, true, 15, 0, false);
+        ReplicaReport leader = new ReplicaReport(
+                "a", "a", true, at(1, 9, 5), true, Branches.NONE, 1, true, 15, 0, false, List.of(), null);
         assertThat(RebuildPlan.hasLeaderWithoutMajority(VOTERS, List.of(leader, gone("b"), gone("c")), 1))
                 .isTrue();
         assertThat(RebuildPlan.hasLeaderWithoutMajority(VOTERS, List.of(leader, copy("b", 5, 1), gone("c")), 1))
@@ -96,8 +98,8 @@ class RebuildPlanTest {
 
     @Test
     void whatMayBeMissing_isSaid() {
-        ReplicaReport source =
-                new ReplicaReport("c", "node-c", true, at(1, 9, 5), true, Branches.NONE, 1, false, 20, 9, false);
+        ReplicaReport source = new ReplicaReport(
+                "c", "node-c", true, at(1, 9, 5), true, Branches.NONE, 1, false, 20, 9, false, List.of(), null);
         RebuildPlan plan = plan(gone("a"), gone("b"), source);
         assertThat(plan.losses()).hasSize(2);
         assertThat(plan.losses().get(0)).contains("after seq 5");
@@ -115,8 +117,8 @@ class RebuildPlanTest {
     @Test
     void whatEarlierRecoveriesFound_isMissing_whereTheSegmentGoesOn() {
         Incarnation decided = new Incarnation(1, 3, 6, at(2, 5, 9), VOTERS, true);
-        ReplicaReport waits =
-                new ReplicaReport("c", "c", true, at(2, 5, 7), true, Branches.NONE, 2, false, 17, 0, true);
+        ReplicaReport waits = new ReplicaReport(
+                "c", "c", true, at(2, 5, 7), true, Branches.NONE, 2, false, 17, 0, true, List.of(), null);
         assertThat(RebuildPlan.of(1, VOTERS, List.of(gone("a"), gone("b"), waits), "", 3, decided)
                         .unfinishedRecoveries())
                 .containsExactly(new PendingOrphanStore.RecoveryId(1, 2, 5), PendingOrphanStore.RecoveryId.of(decided));
@@ -130,7 +132,8 @@ class RebuildPlanTest {
     @Test
     void aSegmentWhoseSourceIsLost_beforeTheNewGroupBegan_isLostAgain_alsoIfANodeOutsideHasTheSame() {
         Incarnation decided = new Incarnation(1, 2, 5, at(1, 9, 5), List.of("a", "d", "e"), true);
-        ReplicaReport blank = new ReplicaReport("d", "d", true, null, true, Branches.NONE, 2, false, -1, 0, false);
+        ReplicaReport blank =
+                new ReplicaReport("d", "d", true, null, true, Branches.NONE, 2, false, -1, 0, false, List.of(), null);
         List<ReplicaReport> copies = List.of(gone("a"), blank, copy("e", 4, 2), copy("f", 5, 0));
         RebuildPlan plan = RebuildPlan.of(1, decided.members(), copies, "", 2, decided);
         assertThat(plan.verdict()).isEqualTo(Verdict.LOST);
@@ -179,8 +182,8 @@ class RebuildPlanTest {
         List<ReplicaReport> copies = List.of(gone("a"), gone("b"), copy("c", 5, 1), copy("d", 8, 0));
         assertThat(RebuildPlan.of(1, VOTERS, copies, "node-c", 1, null).reason())
                 .contains("behind node-d");
-        ReplicaReport wrong =
-                new ReplicaReport("d", "node-d", true, at(1, 9, 8), false, Branches.NONE, 0, false, -1, 0, false);
+        ReplicaReport wrong = new ReplicaReport(
+                "d", "node-d", true, at(1, 9, 8), false, Branches.NONE, 0, false, -1, 0, false, List.of(), null);
         RebuildPlan plan = plan(gone("a"), gone("b"), copy("c", 5, 1), wrong);
         assertThat(Objects.requireNonNull(plan.source()).nodeId()).isEqualTo("c");
         assertThat(plan.statuses()).containsEntry("d", ReplicaStatus.WRONG);

@@ -22,6 +22,7 @@ import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Incarnation;
 import io.nexus.statemachine.model.Orphan;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.AllocationRowBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -138,7 +139,8 @@ class RemoteTailIntegrationTest {
     /** Left by a recovery that no surviving catalogue records. */
     private static void keepFinding(Path data, int pool, long unit, String subscriber) {
         Identity holder = Identity.of(subscriber);
-        AllocationRow row = new AllocationRow(AllocType.PERMANENT, 1, 1, 50, 7, holder, new byte[0], 10, 10, 0);
+        AllocationRow row =
+                new AllocationRowBuilder(AllocType.PERMANENT, 1, 1, 50, 7, holder, new byte[0], 10, 10, 0).build();
         OrphanSearch.Candidate found = new OrphanSearch.Candidate(new Orphan(pool, unit, row.encode()), holder);
         Incarnation forgotten = new Incarnation(SEGMENT, 2, 77, Position.start(SEGMENT, 1, 9), List.of("gone"), true);
         PendingOrphanStore.toPages(forgotten, Map.of(found, ReplicaReport.unreachable("", "gone")))

@@ -34,7 +34,8 @@ class TailPlanTest {
     private static ReplicaReport node(String name, Position rows, LogSummary... logs) {
         int hosted = logs.length == 0 ? 0 : logs[0].incarnation();
         long logEnd = logs.length == 0 ? -1 : logs[0].lastIndex();
-        return new ReplicaReport(name, name, true, rows, true, Branches.NONE, hosted, false, logEnd, 0, false)
+        return new ReplicaReport(
+                        name, name, true, rows, true, Branches.NONE, hosted, false, logEnd, 0, false, List.of(), null)
                 .withLogs(List.of(logs), GENESIS);
     }
 

@@ -32,7 +32,9 @@ import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Incarnation;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.PoolSpecBuilder;
 import io.nexus.statemachine.model.PoolTerms;
+import io.nexus.statemachine.model.Thresholds;
 import io.nexus.statemachine.ratis.LogApplier;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.BranchesRow;
@@ -62,17 +64,10 @@ class TailReplayTest implements TailReplay.Survivors, FeedListener {
     private static final long FIRST = 2;
 
     /** Gives the lowest free address, and frees a released one at once. */
-    private final PoolSpec spec = new PoolSpec(
-            "p",
-            "default",
-            TestLog.prefix("10.0.0.0/18"),
-            32,
-            null,
-            List.of(),
-            List.of(),
-            0,
-            Map.of(),
-            new PoolTerms(AllocPolicy.LOWEST, HoldPolicy.SOFT, 0, 0, 0, 60, 0, 86_400));
+    private final PoolSpec spec = new PoolSpecBuilder(
+                    "p", "default", TestLog.prefix("10.0.0.0/18"), 32, null, List.of(), List.of(), 0, Map.of())
+            .terms(new PoolTerms(AllocPolicy.LOWEST, HoldPolicy.SOFT, 0, 0, 0, 60, 0, 86_400, false, Thresholds.NONE))
+            .build();
 
     private final InMemoryNodeStore store = new InMemoryNodeStore(new NexusIndexRule());
     private final SegmentStore rows = store.segment(SEGMENT);
@@ -99,7 +94,7 @@ class TailReplayTest implements TailReplay.Survivors, FeedListener {
                 .elect(2)
                 .append(allocate("carl"))
                 .afterSeconds(100)
-                .append(new Command.Renew(POOL, Identity.of("bert"), 5_000));
+                .append(new Command.Renew(POOL, Identity.of("bert"), 5_000, 0, Attachment.NONE));
 
         recover();
 
@@ -149,7 +144,7 @@ class TailReplayTest implements TailReplay.Survivors, FeedListener {
                 .mapToObj(i -> new Command.Allocate(
                         POOL, Identity.of("s" + i), new byte[0], null, null, LEASE, new Attachment("bng", "")))
                 .toArray(Command[]::new));
-        log.append(new Command.ReleaseGateway(POOL, "bng"));
+        log.append(new Command.ReleaseGateway(POOL, "bng", 0, Command.ReleaseGateway.UNDIVIDED));
 
         recover();
 
@@ -328,16 +323,22 @@ class TailReplayTest implements TailReplay.Survivors, FeedListener {
     }
 
     private static Command allocate(String subscriber) {
-        return new Command.Allocate(POOL, Identity.of(subscriber), new byte[0], null, null, LEASE);
+        return new Command.Allocate(POOL, Identity.of(subscriber), new byte[0], null, null, LEASE, Attachment.NONE);
     }
 
     private Command request(String subscriber, long unit) {
         return new Command.Allocate(
-                POOL, Identity.of(subscriber), new byte[0], AddressPlan.prefix(spec, unit), null, LEASE);
+                POOL,
+                Identity.of(subscriber),
+                new byte[0],
+                AddressPlan.prefix(spec, unit),
+                null,
+                LEASE,
+                Attachment.NONE);
     }
 
     private static Command release(String subscriber) {
-        return new Command.Release(POOL, Identity.of(subscriber), null);
+        return new Command.Release(POOL, Identity.of(subscriber), null, 0, "");
     }
 
     @Override

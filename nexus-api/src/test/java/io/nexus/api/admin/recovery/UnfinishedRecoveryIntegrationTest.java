@@ -39,6 +39,7 @@ import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Incarnation;
 import io.nexus.statemachine.model.Orphan;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.AllocationRowBuilder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -164,7 +165,8 @@ final class UnfinishedRecoveryIntegrationTest {
 
     private void writeDown(Incarnation rebuilt, int instance, long unit, String subscriber) {
         Identity owner = Identity.of(subscriber);
-        AllocationRow row = new AllocationRow(AllocType.PERMANENT, 1, 1, 5, 7, owner, new byte[0], 10, 10, 0);
+        AllocationRow row =
+                new AllocationRowBuilder(AllocType.PERMANENT, 1, 1, 5, 7, owner, new byte[0], 10, 10, 0).build();
         OrphanSearch.Candidate found = new OrphanSearch.Candidate(new Orphan(instance, unit, row.encode()), owner);
         PendingOrphanStore.toPages(rebuilt, Map.of(found, ReplicaReport.unreachable("", "gone")))
                 .forEach(page -> assertThat(RecoveryPeerServiceGrpc.newBlockingStub(peer)

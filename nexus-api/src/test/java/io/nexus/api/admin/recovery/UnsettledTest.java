@@ -11,6 +11,7 @@ import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Incarnation;
 import io.nexus.statemachine.model.Orphan;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.AllocationRowBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -31,7 +32,8 @@ class UnsettledTest {
         Map<OrphanSearch.Candidate, ReplicaReport> orphans = new LinkedHashMap<>();
         for (int i = 0; i < count; i++) {
             Identity owner = Identity.of("s" + i);
-            AllocationRow row = new AllocationRow(AllocType.PERMANENT, 1, 1, 5, i, owner, new byte[0], 10, 10, 0);
+            AllocationRow row =
+                    new AllocationRowBuilder(AllocType.PERMANENT, 1, 1, 5, i, owner, new byte[0], 10, 10, 0).build();
             orphans.put(
                     new OrphanSearch.Candidate(new Orphan(1, i, row.encode()), owner),
                     ReplicaReport.unreachable("id", "n3"));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.cluster.PeerReport;
 import io.nexus.api.cluster.PeerReport.Replica;
+import io.nexus.api.cluster.SamplePeerReports;
 import io.nexus.api.cluster.heartbeat.FailureDetector;
 import io.nexus.api.cluster.heartbeat.HeartbeatSettings;
 import io.nexus.api.cluster.heartbeat.RolledBackPeers;
@@ -81,8 +82,8 @@ final class ImageCheckTest {
     }
 
     private static PeerReport report(long term) {
-        Replica copy = new Replica(1, 9, true, null, term);
-        return new PeerReport("x", 1, Set.of(1), Map.of(), Map.of(1, copy, 2, copy));
+        Replica copy = new Replica(1, 9, true, null, term, null, 0);
+        return SamplePeerReports.of("x", 1, Set.of(1), Map.of(), Map.of(1, copy, 2, copy));
     }
 
     private static HelloReply told(int segment, long term) {

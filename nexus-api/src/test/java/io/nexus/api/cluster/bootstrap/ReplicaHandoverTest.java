@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.api.cluster.FakeGroups;
 import io.nexus.api.cluster.FakeStore;
 import io.nexus.api.cluster.LocalState;
-import io.nexus.api.cluster.PeerReport;
+import io.nexus.api.cluster.SamplePeerReports;
 import io.nexus.api.cluster.TestPlans;
 import io.nexus.api.cluster.TopologyMapper;
 import io.nexus.api.cluster.TopologyTracker;
@@ -99,7 +99,7 @@ final class ReplicaHandoverTest {
 
     @Test
     void replace_oldNodeStillAnswers_isRefused() {
-        watch.recordReply(new PeerReport(lost.nodeId(), 1, Set.of(), Map.of(), Map.of()));
+        watch.recordReply(SamplePeerReports.of(lost.nodeId(), 1, Set.of(), Map.of(), Map.of()));
         assertRefused(fresh, "still answers");
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.cluster.ClusterView.Liveness;
 import io.nexus.api.cluster.ClusterView.State;
-import io.nexus.api.cluster.PeerReport;
+import io.nexus.api.cluster.SamplePeerReports;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -51,7 +51,7 @@ final class PeerWatchTest {
     }
 
     private void answered() {
-        watch.recordReply(new PeerReport("b", now, Set.of(), Map.of(), Map.of()));
+        watch.recordReply(SamplePeerReports.of("b", now, Set.of(), Map.of(), Map.of()));
     }
 
     private void pass(long seconds) {

@@ -25,6 +25,7 @@ import io.nexus.statemachine.model.Incarnation;
 import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.PoolSpecBuilder;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.ReplicaMove;
 import java.nio.ByteBuffer;
@@ -167,8 +168,9 @@ final class MoveWorld {
         int before = plan().groupCount();
         int number = made++;
         Prefix cidr = Prefix.masked(Family.IPV4, 0, (long) number << 8, 24);
-        PoolSpec spec = new PoolSpec("p" + number, "s", cidr, 32, null, List.of(), List.of(), 0, Map.of());
-        Outcome outcome = decide(new Command.CreatePool(spec.withReplicas(1)));
+        PoolSpec spec =
+                new PoolSpecBuilder("p" + number, "s", cidr, 32, null, List.of(), List.of(), 0, Map.of()).build();
+        Outcome outcome = decide(new Command.CreatePool(spec.withReplicas(1), List.of()));
         ClusterPlan plan = plan();
         if (plan.groupCount() > before) {
             String founder = plan.votersBySegment().get(before).get(0);

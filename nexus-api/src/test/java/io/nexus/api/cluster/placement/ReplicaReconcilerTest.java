@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.cluster.PeerReport;
 import io.nexus.api.cluster.ReconcilerFixture;
+import io.nexus.api.cluster.SamplePeerReports;
 import io.nexus.api.cluster.TestPlans;
 import io.nexus.statemachine.model.NodeEntry;
 import java.util.ArrayList;
@@ -261,8 +262,8 @@ final class ReplicaReconcilerTest extends ReconcilerFixture {
         groups.leads(7, 6, SELF, founding.votersBySegment().get(7));
         watch.setPeers(List.of(fresh.nodeId(), founding.nodes().get(0).nodeId()));
         report(fresh.nodeId(), Set.of(4, 7), Map.of());
-        PeerReport.Replica copy = new PeerReport.Replica(1, 7, true, null, 1);
-        watch.recordReply(new PeerReport(
+        PeerReport.Replica copy = new PeerReport.Replica(1, 7, true, null, 1, null, 0);
+        watch.recordReply(SamplePeerReports.of(
                 founding.nodes().get(0).nodeId(), now, Set.of(4, 7), Map.of(), Map.of(4, copy, 7, copy)));
         operation = CompletableFuture.failedFuture(new IllegalStateException("no connection"));
         keeper.reconcile();

@@ -117,7 +117,7 @@ class SegmentBatcherTest {
         SegmentBatcher batcher = batcher(SMALL);
 
         batcher.offer(attempt(1));
-        batcher.offer(attempt(2, new LearningCommand.Begin(1, 7, 0, 0), Duration.ofSeconds(30), answers));
+        batcher.offer(attempt(2, new LearningCommand.Begin(1, 7, 0, 0, 0), Duration.ofSeconds(30), answers));
         batcher.offer(attempt(3));
         proposer.run();
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class FeatureLevelRoutingTest {
-    private static final Command WRITE = new Command.Release(1, Identity.of("s"), null);
+    private static final Command WRITE = new Command.Release(1, Identity.of("s"), null, 0, "");
 
     private final RoutingNode node = new RoutingNode("a", List.of("a"));
     private final FakeLog log = new FakeLog();

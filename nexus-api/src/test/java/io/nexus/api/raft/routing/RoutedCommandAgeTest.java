@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** The router's own retries state their age once an attempt may have been applied. */
 final class RoutedCommandAgeTest implements RoutedCommand.Listener {
-    private static final Command RELEASE = new Command.Release(1, Identity.of("s"), null);
+    private static final Command RELEASE = new Command.Release(1, Identity.of("s"), null, 0, "");
 
     private RoutedCommand routed(Command command) {
         long answerBy = System.nanoTime() + TimeUnit.HOURS.toNanos(1);
@@ -39,7 +39,7 @@ final class RoutedCommandAgeTest implements RoutedCommand.Listener {
         CommandAttempt retry = secondAttempt(RELEASE, SubmitFailure.UNKNOWN);
 
         Retry sent = (Retry) CommandCodec.decode(ByteBuffer.wrap(retry.encoded()));
-        assertThat(retry.envelope()).isEqualTo(new Envelope(7, new Retry(RELEASE, sent.ageMillis())));
+        assertThat(retry.envelope()).isEqualTo(new Envelope(7, new Retry(RELEASE, sent.ageMillis(), 0)));
         assertThat(TimeUnit.NANOSECONDS.toMillis(retry.deadlineNanos() - retry.createdNanos()))
                 .isLessThanOrEqualTo(Math.min(2_000, sent.ageMillis()));
     }
@@ -52,7 +52,7 @@ final class RoutedCommandAgeTest implements RoutedCommand.Listener {
 
     @Test
     void ageOfTheCaller_growsByTheTimeInTheRouter() {
-        CommandAttempt first = routed(new Retry(RELEASE, 50_000)).nextAttempt("a", true);
+        CommandAttempt first = routed(new Retry(RELEASE, 50_000, 0)).nextAttempt("a", true);
 
         assertThat(((Retry) first.envelope().command()).ageMillis()).isGreaterThanOrEqualTo(52_000);
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.PeerReport;
+import io.nexus.api.cluster.SamplePeerReports;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.Command;
@@ -66,9 +67,9 @@ final class CredentialReplicationTest {
         AtomicInteger polls = new AtomicInteger();
         ReplicationConfirmation confirmation = new ReplicationConfirmation(new ThreeNodes(), cluster.store, nodeId -> {
             boolean hasApplied = nodeId.equals("lagging") && polls.incrementAndGet() > 1;
-            PeerReport.Replica replica =
-                    new PeerReport.Replica(write.incarnation(), write.seq() - (hasApplied ? 0 : 1), true, null, 1);
-            return new PeerReport(nodeId, 0, Set.of(), Map.of(), Map.of(META_SEGMENT, replica));
+            PeerReport.Replica replica = new PeerReport.Replica(
+                    write.incarnation(), write.seq() - (hasApplied ? 0 : 1), true, null, 1, null, 0);
+            return SamplePeerReports.of(nodeId, 0, Set.of(), Map.of(), Map.of(META_SEGMENT, replica));
         });
         assertThat(confirmation
                         .unconfirmedNodes(write, LocalCluster.deadlineNanos())

@@ -11,6 +11,7 @@ import io.nexus.api.service.AllocationRequests;
 import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.NewPools;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.allocation.AllocationService.Granted;
 import io.nexus.api.service.pool.PoolRequestValidator;
@@ -290,7 +291,7 @@ public final class AllocationServiceTest {
     private void createPool(String id, String cidr, int prefixLength) {
         cluster.pools
                 .create(
-                        new Requests.NewPool(id, cidr, prefixLength, "", List.of(), List.of(), "", 0, Map.of()),
+                        NewPools.of(id, cidr, prefixLength, "", List.of(), List.of(), "", 0, Map.of()),
                         "",
                         Idempotency.NONE,
                         LocalCluster.deadline())
@@ -299,10 +300,10 @@ public final class AllocationServiceTest {
     }
 
     private PoolEntry enterOnly(String id) {
-        var spec = PoolRequestValidator.spec(
-                new Requests.NewPool(id, "10.5.0.0/24", 0, "", List.of(), List.of(), "", 0, Map.of()));
+        var spec =
+                PoolRequestValidator.spec(NewPools.of(id, "10.5.0.0/24", 0, "", List.of(), List.of(), "", 0, Map.of()));
         var decided = cluster.router
-                .submit(0, 7, new Command.CreatePool(spec), LocalCluster.deadlineNanos())
+                .submit(0, 7, new Command.CreatePool(spec, List.of()), LocalCluster.deadlineNanos())
                 .join();
         cluster.router.drainSubmitted();
         return ((io.nexus.statemachine.command.Outcome.Accepted) decided.outcome()).pool();

@@ -13,6 +13,7 @@ import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolTerms;
+import io.nexus.statemachine.model.Thresholds;
 import io.nexus.statemachine.rows.BindingKeys;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -43,7 +44,8 @@ final class ClaimSweepTest {
 
     @BeforeEach
     void oneInTheSecondPool() {
-        PoolTerms terms = new PoolTerms(AllocPolicy.ROTATE, HoldPolicy.STRICT, HOLD_SECONDS, 0, 0, 60, 0, 0);
+        PoolTerms terms = new PoolTerms(
+                AllocPolicy.ROTATE, HoldPolicy.STRICT, HOLD_SECONDS, 0, 0, 60, 0, 0, false, Thresholds.NONE);
         PoolEntry first = nexus.pool("first", "10.0.0.0/30", terms);
         PoolEntry second = nexus.pool("second", "10.0.1.0/29", terms);
         assertThat(first.segment()).as("pools in different segments").isNotEqualTo(second.segment());

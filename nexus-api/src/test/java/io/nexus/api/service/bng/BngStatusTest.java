@@ -14,7 +14,9 @@ import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.metrics.PrometheusText;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.NewPools;
 import io.nexus.api.service.Requests;
+import io.nexus.api.service.access.CallContextFactories;
 import io.nexus.api.service.access.CallContextFactory;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.directory.PoolDirectory;
@@ -50,7 +52,7 @@ final class BngStatusTest {
                     ? List.copyOf(rows.getOrDefault((Integer) args[0], Map.of()).values())
                     : method.invoke(cluster.directory, args));
     private final CallContextFactory contexts =
-            new CallContextFactory(directory, LocalCluster.deadline().resolver(), new CommandIds());
+            CallContextFactories.of(directory, LocalCluster.deadline().resolver(), new CommandIds());
     private final BngQueryService service =
             new BngQueryService(cluster.catalogue.replicaFreshness(), () -> Instant.ofEpochMilli(now()), Runnable::run);
     private final BngMonitor monitor = new BngMonitor(service, directory, meters, () -> true);
@@ -253,8 +255,7 @@ final class BngStatusTest {
     private void createPool(String id, String cidr) {
         cluster.pools
                 .create(
-                        new Requests.NewPool(
-                                id, cidr, cidr.contains(":") ? 56 : 0, "", List.of(), List.of(), "", 180, Map.of()),
+                        NewPools.of(id, cidr, cidr.contains(":") ? 56 : 0, "", List.of(), List.of(), "", 180, Map.of()),
                         "",
                         Idempotency.NONE,
                         LocalCluster.deadline())

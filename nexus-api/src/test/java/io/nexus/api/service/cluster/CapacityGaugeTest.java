@@ -9,12 +9,13 @@ import io.nexus.api.service.GroupFixture;
 import io.nexus.statemachine.model.AllocPolicy;
 import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.PoolTerms;
+import io.nexus.statemachine.model.Thresholds;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class CapacityGaugeTest {
     private static final PoolTerms DRAINING =
-            new PoolTerms(AllocPolicy.ROTATE, HoldPolicy.SOFT, 3_600, 0, 86_400, 60, 0, 0, true);
+            new PoolTerms(AllocPolicy.ROTATE, HoldPolicy.SOFT, 3_600, 0, 86_400, 60, 0, 0, true, Thresholds.NONE);
 
     private final GroupFixture fixture = new GroupFixture(router -> router);
 

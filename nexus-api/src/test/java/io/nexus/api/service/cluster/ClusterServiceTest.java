@@ -6,7 +6,7 @@ import io.nexus.api.local.LocalCluster;
 import io.nexus.api.metrics.PrometheusText;
 import io.nexus.api.service.AllocationRequests;
 import io.nexus.api.service.Idempotency;
-import io.nexus.api.service.Requests;
+import io.nexus.api.service.NewPools;
 import io.nexus.api.service.cluster.ClusterService.Hashring;
 import io.nexus.api.service.cluster.ClusterService.RingSegment;
 import io.nexus.api.service.cluster.ClusterService.SegmentStatus;
@@ -24,7 +24,7 @@ final class ClusterServiceTest {
     void allocateOne() {
         cluster.pools
                 .create(
-                        new Requests.NewPool("p", "10.0.0.0/30", 0, "", List.of(), List.of(), "", 0, Map.of()),
+                        NewPools.of("p", "10.0.0.0/30", 0, "", List.of(), List.of(), "", 0, Map.of()),
                         "",
                         Idempotency.NONE,
                         LocalCluster.deadline())

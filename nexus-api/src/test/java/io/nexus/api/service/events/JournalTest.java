@@ -12,8 +12,8 @@ import io.nexus.api.local.LocalCluster;
 import io.nexus.api.peer.v1.StoredEvent;
 import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.NewPools;
 import io.nexus.api.service.Readiness;
-import io.nexus.api.service.Requests;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.bng.ApiUse;
 import io.nexus.api.service.bng.BngEvidence;
@@ -27,6 +27,7 @@ import io.nexus.api.v1.ListEventsResponse;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.Credential.Limits;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.rows.TableChecks.Shrinkage;
 import java.io.IOException;
@@ -165,7 +166,8 @@ final class JournalTest {
         world.warnings.clear();
         assertThat(observe()).containsExactly("No longer true: stalled");
 
-        Scope tenant = Scope.of(new Limits(List.of("a"), List.of(), List.of()), local.directory, catalogue);
+        Scope tenant =
+                Scope.of(new Limits(List.of("a"), List.of(), List.of(), Grants.NONE, ""), local.directory, catalogue);
         assertThat(table.read(ListEventsRequest.getDefaultInstance(), tenant))
                 .allMatch(EventKind.NODE_STARTED::matches)
                 .hasSize(1);
@@ -176,7 +178,7 @@ final class JournalTest {
         observe();
         local.pools
                 .create(
-                        new Requests.NewPool("a", "10.0.0.0/24", 0, "", List.of(), List.of(), "", 3_600, Map.of()),
+                        NewPools.of("a", "10.0.0.0/24", 0, "", List.of(), List.of(), "", 3_600, Map.of()),
                         "",
                         Idempotency.NONE,
                         LocalCluster.deadline())

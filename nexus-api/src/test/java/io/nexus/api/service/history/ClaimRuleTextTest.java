@@ -10,6 +10,7 @@ import io.nexus.statemachine.allocator.session.ClaimDecision;
 import io.nexus.statemachine.allocator.session.TableRule;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Credential.Limits;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Prefix;
 import java.util.List;
@@ -33,7 +34,9 @@ final class ClaimRuleTextTest {
     void decisionAboutAnotherSubscriber_isHiddenFromALimitedKey() {
         try (LocalCluster cluster = new LocalCluster()) {
             Scope limited = Scope.of(
-                    new Limits(List.of("homes"), List.of(), List.of()), cluster.directory, new CatalogueDirectory());
+                    new Limits(List.of("homes"), List.of(), List.of(), Grants.NONE, ""),
+                    cluster.directory,
+                    new CatalogueDirectory());
             Identity ann = Identity.of("ann");
 
             assertThat(explain(ann, decision("bob", 2_000), Scope.ALL))

@@ -11,7 +11,7 @@ import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.TestLog;
 import io.nexus.api.service.access.CallContext;
-import io.nexus.api.service.access.CallContextFactory;
+import io.nexus.api.service.access.CallContextFactories;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.read.LookupResult;
@@ -45,7 +45,7 @@ final class GroupLookupsTest extends LookupFixture {
 
     @BeforeEach
     void useResolver() {
-        contexts = new CallContextFactory(c.directory, groups, ids);
+        contexts = CallContextFactories.of(c.directory, groups, ids);
     }
 
     @BeforeEach

@@ -9,6 +9,7 @@ import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.read.LookupResult;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Credential.Limits;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.Reason;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,7 @@ final class ScopedLookupsTest extends LookupFixture {
     private static final String COLONS = "02:aa:00:00:00:01";
 
     private CallContext limitedTo(String pool, CallContext unlimited) {
-        Limits limits = new Limits(List.of(pool), List.of(), List.of());
+        Limits limits = new Limits(List.of(pool), List.of(), List.of(), Grants.NONE, "");
         return contexts.create(
                 Scope.of(limits, c.directory, c.directory.catalogueDirectory()), unlimited.deadlineNanos());
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.ReadConsistency;
-import io.nexus.api.service.access.CallContextFactory;
+import io.nexus.api.service.access.CallContextFactories;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.read.LookupResult;
 import io.nexus.statemachine.model.Identity;
@@ -28,7 +28,7 @@ final class SpellingLookupsTest extends LookupFixture {
 
     @BeforeEach
     void useResolver() {
-        contexts = new CallContextFactory(c.directory, groups, ids);
+        contexts = CallContextFactories.of(c.directory, groups, ids);
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.nexus.api.service.read.LookupResult;
 import io.nexus.api.service.read.ReadPosition;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Credential.Limits;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import java.util.List;
@@ -62,7 +63,9 @@ final class VacantSegmentLookupsTest extends LookupFixture {
     void aMissNeedsOnlyTheSegmentsWithPoolsThatCouldMatch() {
         CallContext limited = contexts.create(
                 Scope.of(
-                        new Limits(List.of("v4"), List.of(), List.of()), c.directory, c.directory.catalogueDirectory()),
+                        new Limits(List.of("v4"), List.of(), List.of(), Grants.NONE, ""),
+                        c.directory,
+                        c.directory.catalogueDirectory()),
                 soon().deadlineNanos());
         assertThat(join(c.lookups.bySubscriber("nobody", null, ReadConsistency.LOCAL, limited))
                         .allocations())

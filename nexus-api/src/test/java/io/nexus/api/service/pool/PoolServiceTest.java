@@ -7,6 +7,7 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.AllocationRequests;
 import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.NewPools;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.pool.PoolService.CreatedPool;
 import io.nexus.api.service.pool.PoolService.PoolView;
@@ -43,8 +44,7 @@ final class PoolServiceTest {
         assertThat(again.pool().entry()).isEqualTo(first.pool().entry());
         assertThat(problemOf(create(pool("p", "10.1.0.0/24"))).reason()).isEqualTo(Reason.POOL_EXISTS);
         assertThat(problemOf(create(pool("q", "10.0.0.128/25"))).reason()).isEqualTo(Reason.POOL_OVERLAPS);
-        assertThat(create(new Requests.NewPool(
-                                "q", "10.0.0.128/25", 0, "", List.of(), List.of(), "other-vrf", 0, Map.of()))
+        assertThat(create(NewPools.of("q", "10.0.0.128/25", 0, "", List.of(), List.of(), "other-vrf", 0, Map.of()))
                         .join()
                         .created())
                 .isTrue();
@@ -52,15 +52,13 @@ final class PoolServiceTest {
 
     @Test
     void create_ipv4_takesAnyLengthThatCouldBe() {
-        create(new Requests.NewPool("p", "10.0.0.0/24", 24, "", List.of(), List.of(), "", 0, Map.of()))
+        create(NewPools.of("p", "10.0.0.0/24", 24, "", List.of(), List.of(), "", 0, Map.of()))
                 .join();
-        assertThat(create(new Requests.NewPool("p", "10.0.0.0/24", 32, "", List.of(), List.of(), "", 0, Map.of()))
+        assertThat(create(NewPools.of("p", "10.0.0.0/24", 32, "", List.of(), List.of(), "", 0, Map.of()))
                         .join()
                         .created())
                 .isFalse();
-        assertField(
-                "prefix_length",
-                new Requests.NewPool("q", "10.1.0.0/24", 23, "", List.of(), List.of(), "", 0, Map.of()));
+        assertField("prefix_length", NewPools.of("q", "10.1.0.0/24", 23, "", List.of(), List.of(), "", 0, Map.of()));
     }
 
     @Test
@@ -328,7 +326,7 @@ final class PoolServiceTest {
         create(pool("p", "10.0.0.0/24")).join();
         var spec = PoolRequestValidator.spec(pool("q", "10.1.0.0/24"));
         var decided = cluster.router
-                .submit(0, 9, new Command.CreatePool(spec), LocalCluster.deadlineNanos())
+                .submit(0, 9, new Command.CreatePool(spec, List.of()), LocalCluster.deadlineNanos())
                 .join();
         PoolEntry entry = ((io.nexus.statemachine.command.Outcome.Accepted) decided.outcome()).pool();
         cluster.pools.delete("q", Idempotency.NONE, LocalCluster.deadline()).join();
@@ -341,7 +339,7 @@ final class PoolServiceTest {
     @Test
     void list_canBeOfOneSpace() {
         create(pool("p", "10.0.0.0/24")).join();
-        create(new Requests.NewPool("q", "10.0.0.0/24", 0, "", List.of(), List.of(), "vrf", 0, Map.of()))
+        create(NewPools.of("q", "10.0.0.0/24", 0, "", List.of(), List.of(), "vrf", 0, Map.of()))
                 .join();
         assertThat(cluster.pools.list("", LocalCluster.deadline())).hasSize(2);
         assertThat(cluster.pools.list("vrf", LocalCluster.deadline()))
@@ -363,11 +361,11 @@ final class PoolServiceTest {
     }
 
     private static Requests.NewPool pool(String id, String cidr) {
-        return new Requests.NewPool(id, cidr, 0, "", List.of(), List.of(), "", 0, Map.of());
+        return NewPools.of(id, cidr, 0, "", List.of(), List.of(), "", 0, Map.of());
     }
 
     private static Requests.NewPool body(
             String gateway, List<String> exclusions, List<String> dns, String space, long ttl) {
-        return new Requests.NewPool("p", "10.0.0.0/24", 0, gateway, exclusions, dns, space, ttl, Map.of());
+        return NewPools.of("p", "10.0.0.0/24", 0, gateway, exclusions, dns, space, ttl, Map.of());
     }
 }

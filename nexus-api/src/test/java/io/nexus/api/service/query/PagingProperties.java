@@ -6,6 +6,7 @@ import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.AllocationRequests;
 import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.NewPools;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.query.AllocationQueryService.Listing;
 import io.nexus.api.v1.AllocateRequest;
@@ -62,8 +63,8 @@ class PagingProperties {
             this.cluster = cluster;
             this.random = random;
             for (int pool = 0; pool < 5; pool++) {
-                Requests.NewPool spec = new Requests.NewPool(
-                        "p" + pool, "10." + pool + ".0.0/26", 0, "", List.of(), List.of(), "", 0, Map.of());
+                Requests.NewPool spec =
+                        NewPools.of("p" + pool, "10." + pool + ".0.0/26", 0, "", List.of(), List.of(), "", 0, Map.of());
                 cluster.pools
                         .create(spec, "", Idempotency.NONE, LocalCluster.deadline())
                         .join();

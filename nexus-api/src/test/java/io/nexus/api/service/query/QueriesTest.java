@@ -7,6 +7,7 @@ import io.nexus.api.error.Problems;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.AllocationRequests;
 import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.NewPools;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.query.AllocationQueryService.Listing;
 import io.nexus.api.v1.AllocateRequest;
@@ -40,7 +41,7 @@ class QueriesTest {
         String cidr = id.equals("v4") ? "10.0.0.0/24" : "10.1.0.0/24";
         cluster.pools
                 .create(
-                        new Requests.NewPool(id, cidr, 0, "", List.of(), List.of(), "", 0, Map.of()),
+                        NewPools.of(id, cidr, 0, "", List.of(), List.of(), "", 0, Map.of()),
                         "",
                         Idempotency.NONE,
                         LocalCluster.deadline())

@@ -6,12 +6,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.nexus.api.config.ClientsFiles;
 import io.nexus.api.config.RadiusClient;
+import io.nexus.api.config.RadiusClientEntries;
 import io.nexus.api.config.RadiusClients;
 import io.nexus.api.config.SharedSecret;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.raft.Author;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.NewPools;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.access.CallContextFactory;
@@ -34,6 +36,7 @@ import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Credential;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Role;
 import io.nexus.statemachine.model.SessionReport;
@@ -82,8 +85,7 @@ final class DisconnectTest {
     void createPools() {
         node.createPool("red", "10.0.0.0/22", 900);
         node.createPool("blue", "10.1.0.0/24", 900);
-        Requests.NewPool v6 =
-                new Requests.NewPool("v6", "2001:db8::/48", 64, "", List.of(), List.of(), "", 900, Map.of());
+        Requests.NewPool v6 = NewPools.of("v6", "2001:db8::/48", 64, "", List.of(), List.of(), "", 900, Map.of());
         cluster.pools.create(v6, "", Idempotency.NONE, admin()).join();
         client("127.1.0.0/16", 3799, "", "");
     }
@@ -191,7 +193,7 @@ final class DisconnectTest {
         Requests.NewPool body = new Requests.NewPool(
                 "red", "", 0, "", List.of(), List.of(), "", 0, Map.of(), draining, 0, Requests.PoolOptions.DEFAULT);
         cluster.pools
-                .update(new Requests.PoolChange(body, Set.of("draining")), Idempotency.NONE, admin())
+                .update(new Requests.PoolChange(body, Set.of("draining"), false, null), Idempotency.NONE, admin())
                 .join();
 
         PlannedPage first = plan(new Selection("", "", "", "red", 0));
@@ -367,7 +369,7 @@ final class DisconnectTest {
     }
 
     private void client(String network, int port, String credential, String subscriberId) {
-        clients.add(new RadiusClient(
+        clients.add(RadiusClientEntries.of(
                 network,
                 List.of(AddressText.parseAddressOrPrefix(network).get()),
                 SECRET,
@@ -383,7 +385,8 @@ final class DisconnectTest {
     }
 
     private void credential(String name, String... pools) {
-        cluster.access.key(name, Role.BNG, new Credential.Limits(List.of(pools), List.of(), List.of()));
+        cluster.access.key(
+                name, Role.BNG, new Credential.Limits(List.of(pools), List.of(), List.of(), Grants.NONE, ""));
     }
 
     private static CallContext admin() {
@@ -391,7 +394,7 @@ final class DisconnectTest {
     }
 
     private CallContext tenant(String pool) {
-        Credential.Limits limits = new Credential.Limits(List.of(pool), List.of(), List.of());
+        Credential.Limits limits = new Credential.Limits(List.of(pool), List.of(), List.of(), Grants.NONE, "");
         return cluster.contexts.create(
                 Scope.of(limits, cluster.directory, cluster.catalogueDirectory.catalogueDirectory()),
                 LocalCluster.deadlineNanos());

@@ -6,6 +6,7 @@ import io.nexus.api.config.NetmaskMeaning;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.NewPools;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.service.radius.session.RadiusSessions;
@@ -59,12 +60,13 @@ final class RadiusNode implements AutoCloseable {
     }
 
     void changeLeaseTime(String id, long ttlSeconds) {
-        Requests.PoolChange change = new Requests.PoolChange(pool(id, "", ttlSeconds), Set.of("default_ttl_seconds"));
+        Requests.PoolChange change =
+                new Requests.PoolChange(pool(id, "", ttlSeconds), Set.of("default_ttl_seconds"), false, null);
         cluster.pools.update(change, Idempotency.NONE, LocalCluster.deadline()).join();
     }
 
     private static Requests.NewPool pool(String id, String cidr, long ttlSeconds) {
-        return new Requests.NewPool(id, cidr, 0, "", List.of(), List.of(), "", ttlSeconds, Map.of());
+        return NewPools.of(id, cidr, 0, "", List.of(), List.of(), "", ttlSeconds, Map.of());
     }
 
     /** Gives the address. */

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.nexus.api.error.Problem;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.NewPools;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.statemachine.model.Reason;
@@ -32,7 +33,7 @@ class ReportInANewPoolTest {
     @BeforeEach
     void holdBarriers() {
         Requests.NewPool prefixes =
-                new Requests.NewPool("known", "2001:db8::/48", 56, "", List.of(), List.of(), "", 3_600, Map.of());
+                NewPools.of("known", "2001:db8::/48", 56, "", List.of(), List.of(), "", 3_600, Map.of());
         node.cluster
                 .pools
                 .create(prefixes, "", Idempotency.NONE, LocalCluster.deadline())

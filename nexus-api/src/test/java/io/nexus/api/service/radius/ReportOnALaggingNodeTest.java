@@ -8,6 +8,7 @@ import io.nexus.api.config.InterimInterval;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.NewPools;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.statemachine.command.Command;
@@ -413,7 +414,7 @@ class ReportOnALaggingNodeTest {
 
     private void createPrefixPool() {
         Requests.NewPool prefixes =
-                new Requests.NewPool("pd", "2001:db8::/48", 56, "", List.of(), List.of(), "", 3_600, Map.of());
+                NewPools.of("pd", "2001:db8::/48", 56, "", List.of(), List.of(), "", 3_600, Map.of());
         node.cluster
                 .pools
                 .create(prefixes, "", Idempotency.NONE, LocalCluster.deadline())

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.NewPools;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.statemachine.command.SessionCommand;
@@ -28,7 +29,7 @@ final class ReportToAnUnavailablePoolTest {
         try (RadiusNode node = new RadiusNode()) {
             node.createPool("v4", "10.1.0.0/29", 3_600);
             Requests.NewPool prefixes =
-                    new Requests.NewPool("pd", "2001:db8::/48", 56, "", List.of(), List.of(), "", 3_600, Map.of());
+                    NewPools.of("pd", "2001:db8::/48", 56, "", List.of(), List.of(), "", 3_600, Map.of());
             node.cluster
                     .pools
                     .create(prefixes, "", Idempotency.NONE, LocalCluster.deadline())

@@ -7,7 +7,7 @@ import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Requests.Freshness;
 import io.nexus.api.service.TestLog;
-import io.nexus.api.service.access.CallContextFactory;
+import io.nexus.api.service.access.CallContextFactories;
 import io.nexus.api.service.directory.CatalogueDirectory;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.lookup.LookupFixture;
@@ -22,6 +22,7 @@ import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.IspEntry;
 import io.nexus.statemachine.model.IspSpec;
+import io.nexus.statemachine.model.LoginPolicy;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import java.util.List;
@@ -34,8 +35,8 @@ import org.junit.jupiter.api.Test;
 /** Groups and ISPs as fresh as callers demand, read at node c, whose copies are behind. */
 final class DemandedCatalogueTest extends LookupFixture {
     private static final GroupEntry HOMES = new GroupEntry("homes", "default", Family.IPV4, List.of("v4"), 1, 1, 0);
-    private static final IspEntry ACME =
-            new IspEntry(new IspSpec("acme", "", "acme.example", List.of("homes"), List.of(), Map.of()), 1);
+    private static final IspEntry ACME = new IspEntry(
+            new IspSpec("acme", "", "acme.example", List.of("homes"), List.of(), Map.of(), LoginPolicy.DEFAULT), 1);
     private static final Freshness OWNERS = new Freshness("", 0, true);
     private static final Freshness HALF_AN_HOUR = new Freshness("", TimeUnit.MINUTES.toMillis(30), false);
 
@@ -45,13 +46,13 @@ final class DemandedCatalogueTest extends LookupFixture {
     @BeforeEach
     void readAtNodeC() {
         lab.owners.put(0, "a");
-        ReplicaFreshness ages = new ReplicaFreshness(c.store, c, c, c.lookups);
+        ReplicaFreshness ages = new ReplicaFreshness(c.store, c, c, c.lookups, Map.of());
         CommandIds ids = new CommandIds();
         CommandRouter owner = (segment, commandId, command, deadline) -> CompletableFuture.completedFuture(
                 new CommandResult(ownersWord(((FindIsp) command).id()), new Token(0, 1, 1)));
 
         CatalogueDirectory directory = c.directory.catalogueDirectory();
-        contexts = new CallContextFactory(
+        contexts = CallContextFactories.of(
                 c.directory, new PoolResolver(c.directory, directory, owner, ids, System::nanoTime), ids);
         groups = new PoolGroupService(directory, ages, owner);
         isps = new IspService(directory, ages, owner);

@@ -2,6 +2,7 @@ package io.nexus.api.service.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.api.cluster.ring.ReplicationFactor;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.CommandIds;
@@ -10,7 +11,7 @@ import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.Requests.Freshness;
 import io.nexus.api.service.TestLog;
 import io.nexus.api.service.access.CallContext;
-import io.nexus.api.service.access.CallContextFactory;
+import io.nexus.api.service.access.CallContextFactories;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.lookup.LookupFixture;
@@ -35,6 +36,7 @@ import java.lang.reflect.Proxy;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -58,7 +60,7 @@ final class DemandedReadsTest extends LookupFixture {
     @BeforeEach
     void readAtNodeC() {
         lab.owners.put(0, "a");
-        ReplicaFreshness ages = new ReplicaFreshness(c.store, c, c, c.lookups);
+        ReplicaFreshness ages = new ReplicaFreshness(c.store, c, c, c.lookups, Map.of());
         PoolDirectory directory = counted();
         lists = new AllocationQueryService(ages, c.directory.catalogueDirectory(), InstantSource.system(), c.threads);
         CommandRouter none = (segment, commandId, command, deadline) -> {
@@ -67,12 +69,12 @@ final class DemandedReadsTest extends LookupFixture {
         CommandIds ids = new CommandIds();
         PoolResolver poolResolver =
                 new PoolResolver(c.directory, c.directory.catalogueDirectory(), none, ids, System::nanoTime);
-        contexts = new CallContextFactory(directory, poolResolver, ids);
+        contexts = CallContextFactories.of(directory, poolResolver, ids);
         pools = new PoolReader(
                 new PoolService(
                         none,
                         ages,
-                        new SingleReplicaPools(c, 3),
+                        new SingleReplicaPools(c, ReplicationFactor.fixed(3)),
                         c.lookups,
                         new BlockService(none, ages, InstantSource.system(), Runnable::run),
                         InstantSource.system()),

@@ -10,6 +10,7 @@ import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.NewPools;
 import io.nexus.api.service.Requests;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.MapCell;
@@ -42,7 +43,7 @@ final class UsageClusterTest {
     }
 
     private PoolEntry createPool() {
-        Requests.NewPool pool = new Requests.NewPool("p", "10.0.0.0/16", 0, "", List.of(), List.of(), "", 0, Map.of());
+        Requests.NewPool pool = NewPools.of("p", "10.0.0.0/16", 0, "", List.of(), List.of(), "", 0, Map.of());
         return cluster.pools
                 .create(pool, "", Idempotency.NONE, LocalCluster.deadline())
                 .join()

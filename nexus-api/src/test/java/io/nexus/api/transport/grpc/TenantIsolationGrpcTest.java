@@ -36,6 +36,7 @@ import io.nexus.api.v1.Reply;
 import io.nexus.api.v1.ReplyBatch;
 import io.nexus.api.v1.StreamServiceGrpc;
 import io.nexus.statemachine.model.Credential.Limits;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.Role;
 import java.io.IOException;
 import java.time.Duration;
@@ -76,7 +77,8 @@ final class TenantIsolationGrpcTest {
         unlimited = NettyChannelBuilder.forAddress("127.0.0.1", server.port())
                 .usePlaintext()
                 .build();
-        String key = cluster.access.key("red", Role.BNG, new Limits(List.of("red"), List.of(), List.of()));
+        String key =
+                cluster.access.key("red", Role.BNG, new Limits(List.of("red"), List.of(), List.of(), Grants.NONE, ""));
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + key);
         red = ClientInterceptors.intercept(unlimited, MetadataUtils.newAttachHeadersInterceptor(headers));

@@ -11,6 +11,7 @@ import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.Credential.Limits;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.Orphan;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Role;
@@ -375,7 +376,8 @@ final class AlertHttpTest {
     }
 
     private String expiringKey(String name, Role role, String pool) {
-        String key = http.cluster.access.key(name, role, new Limits(List.of(pool), List.of(), List.of()));
+        String key =
+                http.cluster.access.key(name, role, new Limits(List.of(pool), List.of(), List.of(), Grants.NONE, ""));
         Credential created = http.cluster.access.credentials().stream()
                 .filter(credential -> credential.name().equals(name))
                 .findFirst()
@@ -410,7 +412,8 @@ final class AlertHttpTest {
     }
 
     private JsonNode alertsOf(Role role, String... pools) {
-        return alertsWith(http.cluster.access.key("caller", role, new Limits(List.of(pools), List.of(), List.of())));
+        return alertsWith(http.cluster.access.key(
+                "caller", role, new Limits(List.of(pools), List.of(), List.of(), Grants.NONE, "")));
     }
 
     private JsonNode alertsWith(String key) {

@@ -8,6 +8,7 @@ import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.transport.http.HttpFixture.Answer;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.Credential.Limits;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.Role;
 import java.time.Instant;
 import java.util.List;
@@ -125,7 +126,8 @@ final class ApiBngOperationsHttpTest {
                 .isOne();
         assertThat(whoHas("10.0.1.1")).contains("\"bob\"", "\"ann\"");
         assertThat(explain("10.0.1.1")).contains("possibly still used by ann at bng-1");
-        String key = http.cluster.access.key("tenant", Role.READER, new Limits(List.of("one"), List.of(), List.of()));
+        String key = http.cluster.access.key(
+                "tenant", Role.READER, new Limits(List.of("one"), List.of(), List.of(), Grants.NONE, ""));
         assertThat(http.get("/api/v1/explain?ip=10.0.1.1", "Authorization", "Bearer " + key)
                         .body())
                 .contains("possibly still used by another subscriber");

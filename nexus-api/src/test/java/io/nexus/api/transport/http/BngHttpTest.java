@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.transport.http.HttpFixture.Answer;
 import io.nexus.statemachine.model.Credential.Limits;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.Role;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -33,7 +34,8 @@ final class BngHttpTest {
 
     @Test
     void limitedCredential_seesOnlyItsPools() {
-        String key = http.cluster.access.key("tenant", Role.READER, new Limits(List.of("a"), List.of(), List.of()));
+        String key = http.cluster.access.key(
+                "tenant", Role.READER, new Limits(List.of("a"), List.of(), List.of(), Grants.NONE, ""));
         String[] tenant = {"Accept", "*/*", "Authorization", "Bearer " + key};
 
         assertThat(http.get("/api/v1/bngs").json().findValuesAsText("leases")).containsExactly("1", "3");

@@ -367,7 +367,7 @@ final class ClaimCasesTest {
         PoolEntry pool = nexus.entry();
         nexus.cluster
                 .router
-                .submit(pool.segment(), 7, new LearningCommand.Begin(pool.instance(), 7, 0, 0), Long.MAX_VALUE)
+                .submit(pool.segment(), 7, new LearningCommand.Begin(pool.instance(), 7, 0, 0, 0), Long.MAX_VALUE)
                 .join();
         nexus.pass(1);
     }

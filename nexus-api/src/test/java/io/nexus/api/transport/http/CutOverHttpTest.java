@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.net.InetAddresses;
 import io.nexus.api.config.ClientsFiles;
 import io.nexus.api.config.RadiusClient;
+import io.nexus.api.config.RadiusClientEntries;
 import io.nexus.api.config.RadiusClients;
 import io.nexus.api.config.SharedSecret;
 import io.nexus.api.metrics.PrometheusText;
@@ -13,6 +14,7 @@ import io.nexus.api.transport.radius.ClusterDecisions;
 import io.nexus.api.transport.radius.UdpCaller;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Credential;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.Role;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -264,7 +266,7 @@ final class CutOverHttpTest {
         dial(FIRST, "bob");
         assertThat(alerts()).contains(ALERT, "nexus pool share homes").doesNotContain("ADDRESS_CONFLICT");
         String key = http.cluster.access.key(
-                "tenant", Role.READER, new Credential.Limits(List.of("other"), List.of(), List.of()));
+                "tenant", Role.READER, new Credential.Limits(List.of("other"), List.of(), List.of(), Grants.NONE, ""));
         assertThat(http.get("/api/v1/alerts", "Authorization", "Bearer " + key).body())
                 .contains("alerts")
                 .doesNotContain(ALERT);
@@ -375,7 +377,7 @@ final class CutOverHttpTest {
     }
 
     private static RadiusClient entry(RadiusClient.Mode mode, String... pools) {
-        return new RadiusClient(
+        return RadiusClientEntries.of(
                 mode.name(),
                 List.of(AddressText.parseAddress(FIRST).get()),
                 new SharedSecret(new byte[] {1}),

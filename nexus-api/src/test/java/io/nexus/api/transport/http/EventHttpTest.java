@@ -7,6 +7,7 @@ import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.events.RefusedRequest;
 import io.nexus.api.transport.http.HttpFixture.Answer;
 import io.nexus.statemachine.model.Credential.Limits;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.Role;
 import java.util.List;
 import java.util.Map;
@@ -195,7 +196,8 @@ final class EventHttpTest {
     }
 
     private String[] tenant(String name, String pool) {
-        String key = http.cluster.access.key(name, Role.BNG, new Limits(List.of(pool), List.of(), List.of()));
+        String key = http.cluster.access.key(
+                name, Role.BNG, new Limits(List.of(pool), List.of(), List.of(), Grants.NONE, ""));
         return new String[] {"Content-Type", "application/json", "Authorization", "Bearer " + key};
     }
 

@@ -185,7 +185,8 @@ final class GrantsHttpTest {
 
     /** Sends the following requests as a provisioner of the ISP green with these further limits. */
     private void actAs(List<String> pools, List<String> spaces, Grants grants) {
-        key = http.cluster.access.key("tenant", Role.PROVISIONER, new Limits(pools, spaces, List.of("green"), grants));
+        key = http.cluster.access.key(
+                "tenant", Role.PROVISIONER, new Limits(pools, spaces, List.of("green"), grants, ""));
     }
 
     private HttpFixture.Answer send(String method, String path, String body) {

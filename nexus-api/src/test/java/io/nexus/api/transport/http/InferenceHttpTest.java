@@ -8,6 +8,7 @@ import io.nexus.api.metrics.SessionRuleLog;
 import io.nexus.statemachine.model.Credential.Limits;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.Role;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -94,7 +95,8 @@ final class InferenceHttpTest {
         restart("");
         report("ann", INTERIM, ANN, "east");
         report("cat", "Start", "10.0.1.5", "west");
-        String key = http.cluster.access.key("tenant", Role.READER, new Limits(List.of("shops"), List.of(), List.of()));
+        String key = http.cluster.access.key(
+                "tenant", Role.READER, new Limits(List.of("shops"), List.of(), List.of(), Grants.NONE, ""));
         String[] tenant = {"Accept", "*/*", "Authorization", "Bearer " + key};
 
         assertThat(http.get("/api/v1/bngs", tenant).json().toString())

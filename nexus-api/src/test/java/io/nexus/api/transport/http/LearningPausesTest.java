@@ -105,7 +105,7 @@ class LearningPausesTest {
             assertThat(user(0).up().ip()).isEqualTo(address(0));
         }
         http.cluster.passSeconds(10);
-        submit(new LearningCommand.Begin(pool().instance(), 1, 0, 0));
+        submit(new LearningCommand.Begin(pool().instance(), 1, 0, 0, 0));
     }
 
     /** Lets one session report from each offset on, and returns the second in which the pool resumes. */

@@ -112,7 +112,7 @@ final class LostMoveFromRadiusTest {
         PoolEntry pool = node.entry();
         node.cluster
                 .router
-                .submit(pool.segment(), 1, new LearningCommand.Begin(pool.instance(), 1, 0, 0), Long.MAX_VALUE)
+                .submit(pool.segment(), 1, new LearningCommand.Begin(pool.instance(), 1, 0, 0, 0), Long.MAX_VALUE)
                 .join();
         node.pass(5);
         return session;

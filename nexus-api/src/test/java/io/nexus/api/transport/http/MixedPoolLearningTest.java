@@ -83,7 +83,7 @@ final class MixedPoolLearningTest {
         PoolEntry pool = node.entry();
         node.cluster
                 .router
-                .submit(pool.segment(), 7, new LearningCommand.Begin(pool.instance(), 7, 0, 0), Long.MAX_VALUE)
+                .submit(pool.segment(), 7, new LearningCommand.Begin(pool.instance(), 7, 0, 0, 0), Long.MAX_VALUE)
                 .join();
     }
 }

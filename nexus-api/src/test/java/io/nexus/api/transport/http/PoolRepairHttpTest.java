@@ -7,6 +7,7 @@ import io.nexus.crdt.Position;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.model.Credential.Limits;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.Incarnation;
 import io.nexus.statemachine.model.Role;
 import java.time.Instant;
@@ -41,7 +42,8 @@ class PoolRepairHttpTest extends RadiusHttpTestBase {
         assertThat(Instant.parse(learning().get("expected_end").asText()).getEpochSecond())
                 .isEqualTo(http.cluster.clockMillis.get() / 1_000 + 120);
         assertThat(http.get("/api/v1/alerts").body()).contains("POOL_LEARNING", "1 of 1: bng-1 (192.0.2.1) is silent");
-        String key = http.cluster.access.key("tenant", Role.READER, new Limits(List.of("v4"), List.of(), List.of()));
+        String key = http.cluster.access.key(
+                "tenant", Role.READER, new Limits(List.of("v4"), List.of(), List.of(), Grants.NONE, ""));
         assertThat(learning("Accept", "*/*", "Authorization", "Bearer " + key).toString())
                 .contains("LEARNING")
                 .doesNotContain("bng-1");
@@ -87,7 +89,7 @@ class PoolRepairHttpTest extends RadiusHttpTestBase {
     void repeatedRestore_canOnlyProlongTheWait() {
         int instance = http.cluster.directory.byId("v4").instance();
         for (long waitMillis : List.of(0L, 60_000L, 1_000L)) {
-            submit(new LearningCommand.Begin(instance, 7, waitMillis, 0));
+            submit(new LearningCommand.Begin(instance, 7, waitMillis, 0, 0));
         }
 
         assertThat(http.cluster.directory.learning(instance).loss().waitMillis())

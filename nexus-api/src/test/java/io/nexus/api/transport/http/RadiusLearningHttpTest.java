@@ -12,6 +12,7 @@ import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Orphan;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.AllocationRowBuilder;
 import io.nexus.statemachine.rows.CollisionRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.RowKeys;
@@ -56,7 +57,7 @@ class RadiusLearningHttpTest extends RadiusHttpTestBase {
     }
 
     private void loseWrites(long waitMillis) {
-        submit(instance -> new LearningCommand.Begin(instance, commandId, waitMillis, 0));
+        submit(instance -> new LearningCommand.Begin(instance, commandId, waitMillis, 0, 0));
     }
 
     private HttpFixture.Answer allocate(String subscriber, String more) {
@@ -108,7 +109,7 @@ class RadiusLearningHttpTest extends RadiusHttpTestBase {
         PoolEntry pool = http.cluster.directory.byId("p");
         AllocationRow row = AllocationRow.decode(
                 http.cluster.store.segment(pool.segment()).get(RowKeys.allocation(pool.instance(), 5)));
-        AllocationRow lost = new AllocationRow(
+        AllocationRow lost = new AllocationRowBuilder(
                         row.type(),
                         row.generation(),
                         1,
@@ -119,6 +120,7 @@ class RadiusLearningHttpTest extends RadiusHttpTestBase {
                         row.allocatedAtMillis(),
                         row.renewedAtMillis(),
                         row.expiresAtMillis())
+                .build()
                 .withUsage(row.usage(), 1, 1);
         if (hasStopped) {
             http.cluster.passSeconds(5);
@@ -179,8 +181,9 @@ class RadiusLearningHttpTest extends RadiusHttpTestBase {
         RadiusLine restored = user(1).up();
         loseWrites(0);
         long now = http.cluster.clockMillis.get();
-        AllocationRow lost = new AllocationRow(
-                AllocType.SESSION, 3, 1, 1, 1, Identity.of("user2"), new byte[0], now, now, now + 180_000);
+        AllocationRow lost = new AllocationRowBuilder(
+                        AllocType.SESSION, 3, 1, 1, 1, Identity.of("user2"), new byte[0], now, now, now + 180_000)
+                .build();
         submit(instance -> new Command.AdoptOrphans(0, List.of(new Orphan(instance, 2, lost.encode())), false));
         submit(instance -> new LearningCommand.End(instance, false));
         if (reports) {

@@ -75,7 +75,7 @@ class RadiusListingTest extends RadiusSessionTestBase {
         PoolEntry pool = http.cluster.directory.byId("v4");
         http.cluster
                 .router
-                .submit(pool.segment(), 1, new LearningCommand.Begin(pool.instance(), 1, 0, 0), Long.MAX_VALUE)
+                .submit(pool.segment(), 1, new LearningCommand.Begin(pool.instance(), 1, 0, 0, 0), Long.MAX_VALUE)
                 .join();
     }
 

@@ -27,7 +27,12 @@ final class RadiusReplyAttributesTest {
 
     private final HttpFixture http = new HttpFixture();
     private final UdpCaller caller = new UdpCaller(new ClusterDecisions(
-            http.radius, http.cluster.accessControl(), Duration.ofSeconds(30), http.cluster.meters, "n1"));
+            http.radius,
+            http.cluster.accessControl(),
+            Duration.ofSeconds(30),
+            http.cluster.meters,
+            "n1",
+            () -> new RadiusClients(List.of())));
 
     @TempDir
     Path dir;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.nexus.api.transport.radius.DropCause;
 import io.nexus.statemachine.model.Credential.Limits;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.Role;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -231,7 +232,8 @@ final class RadiusReportHttpTest {
                 .contains("30 days");
         assertThat(http.get("/api/v1/radius/report?since=soon").status()).isEqualTo(400);
 
-        String key = http.cluster.access.key("tenant", Role.READER, new Limits(List.of("homes"), List.of(), List.of()));
+        String key = http.cluster.access.key(
+                "tenant", Role.READER, new Limits(List.of("homes"), List.of(), List.of(), Grants.NONE, ""));
 
         assertThat(http.get("/api/v1/radius/report", "Authorization", "Bearer " + key)
                         .status())

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.statemachine.model.Credential.Limits;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.Role;
 import java.io.BufferedReader;
@@ -195,7 +196,8 @@ final class RadiusSessionHttpTest extends RadiusSessionTestBase {
         assertThat(http.send("PUT", "/api/v1/isps/blue", isp).status()).isLessThan(300);
         RadiusLine holder = line("jane", 1).up();
         line("joe@blue.example", 2).with("Framed-IP-Address", holder.ip()).accounting("Start");
-        String key = http.cluster.access.key("tenant", Role.READER, new Limits(List.of("v4"), List.of(), List.of()));
+        String key = http.cluster.access.key(
+                "tenant", Role.READER, new Limits(List.of("v4"), List.of(), List.of(), Grants.NONE, ""));
         String explain = "/api/v1/explain?ip=" + holder.ip();
 
         assertThat(http.get(explain).body()).contains("of joe@blue.example");

@@ -7,6 +7,7 @@ import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.model.Credential.Limits;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.Role;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -143,7 +144,8 @@ class RadiusSilenceHttpTest extends RadiusSessionTestBase {
     @Test
     void aliasOfABng_inATenantsPoolWithoutAnIsp_isNoEvidenceInOtherPools() {
         http.pool("foreign", "10.3.0.0/29", "\"ttl\":180");
-        http.cluster.access.key("tenant", Role.BNG, new Limits(List.of("short"), List.of(), List.of()));
+        http.cluster.access.key(
+                "tenant", Role.BNG, new Limits(List.of("short"), List.of(), List.of(), Grants.NONE, ""));
         String[] firstProxy = {"Packet-Src-IP-Address", "203.0.113.1"};
         RadiusLine foreign = user(2).query("pool_id=foreign").with(firstProxy).up();
         pass(1, 60, foreign);

@@ -2,6 +2,7 @@ package io.nexus.api.transport.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.api.config.RadiusClients;
 import io.nexus.api.transport.http.HttpFixture.Answer;
 import io.nexus.api.transport.radius.ClusterDecisions;
 import io.nexus.api.transport.radius.UdpCaller;
@@ -113,7 +114,12 @@ final class RadiusUnfinalizedUpgradeHttpTest extends RadiusHttpTestBase {
 
     private UdpCaller.Result sendToTheProxy(Map<String, List<String>> attributes) {
         UdpCaller proxy = new UdpCaller(new ClusterDecisions(
-                http.radius, http.cluster.accessControl(), Duration.ofSeconds(5), http.cluster.meters, "n1"));
+                http.radius,
+                http.cluster.accessControl(),
+                Duration.ofSeconds(5),
+                http.cluster.meters,
+                "n1",
+                () -> new RadiusClients(List.of())));
         return proxy.send(UdpCaller.client(List.of("v4"), "", "", ""), attributes, 0)
                 .join();
     }

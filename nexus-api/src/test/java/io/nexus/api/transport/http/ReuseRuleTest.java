@@ -332,7 +332,7 @@ class ReuseRuleTest extends RadiusHttpTestBase {
     @Test
     void afterLostWrites_nobodyLogsInBeforeTwoTables_andAnAddressWithoutANameIsNobodys() {
         http.cluster.passSeconds(10);
-        submit(new LearningCommand.Begin(entry().instance(), 1, 0, 0));
+        submit(new LearningCommand.Begin(entry().instance(), 1, 0, 0, 0));
         RadiusLine gone = others.get(0);
         pass(8, 1_200, ann, gone);
         gone.stop();
@@ -354,7 +354,7 @@ class ReuseRuleTest extends RadiusHttpTestBase {
         step(begin("bng-1"), "OPT_OUT");
         ann.stop();
         http.cluster.passSeconds(10);
-        submit(new LearningCommand.Begin(entry().instance(), 1, 0, 0));
+        submit(new LearningCommand.Begin(entry().instance(), 1, 0, 0, 0));
         http.cluster.passSeconds(120);
         ListingRequest empty = begin("bng-1");
         step(empty, "STOP_AWAITING");

@@ -22,6 +22,7 @@ import io.nexus.api.v1.ListRecordsRequest;
 import io.nexus.api.v1.RecordServiceGrpc;
 import io.nexus.api.v1.StatusRequest;
 import io.nexus.statemachine.model.Credential.Limits;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.Role;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -110,9 +111,10 @@ final class ScopedReadsTest {
     void foreignRecords_lookAbsent() {
         assertThat(isps.get("/api/v1/subscribers/acme-bob").status()).isEqualTo(200);
         assertThat(isps.get("/api/v1/subscribers/rival-bob").status()).isEqualTo(404);
-        String rival = isps.key("rival", Role.READER, new Limits(List.of(), List.of(), List.of("rival")));
-        String poolsOnly =
-                isps.key("pools", Role.READER, new Limits(List.of("acme-all"), List.of("default"), List.of()));
+        String rival =
+                isps.key("rival", Role.READER, new Limits(List.of(), List.of(), List.of("rival"), Grants.NONE, ""));
+        String poolsOnly = isps.key(
+                "pools", Role.READER, new Limits(List.of("acme-all"), List.of("default"), List.of(), Grants.NONE, ""));
         for (String key : List.of(isps.key, rival)) {
             JsonNode page = isps.get("/api/v1/subscribers?limit=1", key).json();
             assertThat(page.findValuesAsText("id"))

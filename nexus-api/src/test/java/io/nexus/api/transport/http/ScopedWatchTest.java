@@ -25,6 +25,7 @@ import io.nexus.api.v1.WatchResponse;
 import io.nexus.api.v1.WatchServiceGrpc;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.Credential.Limits;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.Role;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -134,7 +135,7 @@ final class ScopedWatchTest {
     @Test
     void gatewayOfAGroup_staysCurrent_whenAPoolLeavesTheGroup() throws IOException {
         // The client library sends no API key in plaintext, so a network grant limits it.
-        Limits limits = new Limits(List.of("acme-all"), List.of(), List.of());
+        Limits limits = new Limits(List.of("acme-all"), List.of(), List.of(), Grants.NONE, "");
         isps.http.cluster.access.put(
                 new Credential("bng", Credential.Kind.NETWORK, List.of("127.0.0.0/8"), Role.BNG, limits, 0, 1, 0, 0));
         try (GrpcServer server = serveGrpc();

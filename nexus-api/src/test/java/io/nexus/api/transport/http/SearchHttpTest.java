@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.transport.http.HttpFixture.Answer;
 import io.nexus.statemachine.model.Credential.Limits;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.Role;
 import java.net.URLEncoder;
 import java.util.ArrayList;
@@ -187,7 +188,8 @@ final class SearchHttpTest {
     }
 
     private String[] tenant() {
-        String key = http.cluster.access.key("tenant", Role.READER, new Limits(List.of(), List.of(), List.of("acme")));
+        String key = http.cluster.access.key(
+                "tenant", Role.READER, new Limits(List.of(), List.of(), List.of("acme"), Grants.NONE, ""));
         return new String[] {"Accept", "*/*", "Authorization", "Bearer " + key};
     }
 

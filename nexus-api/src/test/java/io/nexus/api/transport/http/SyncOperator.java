@@ -11,6 +11,7 @@ import io.nexus.api.v1.SyncGatewayResponse;
 import io.nexus.api.v1.TablePage;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.Credential.Limits;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.Role;
 import java.util.HashMap;
 import java.util.List;
@@ -63,7 +64,7 @@ final class SyncOperator implements AutoCloseable {
     }
 
     private static Limits limits(String... pools) {
-        return new Limits(List.of(pools), List.of(), List.of());
+        return new Limits(List.of(pools), List.of(), List.of(), Grants.NONE, "");
     }
 
     static Allocation session(String subscriber, String pool, String ip) {

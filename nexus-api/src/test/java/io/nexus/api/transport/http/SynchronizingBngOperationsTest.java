@@ -11,6 +11,7 @@ import io.nexus.api.v1.SyncGatewayResponse;
 import io.nexus.api.v1.TablePage;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.Credential.Limits;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.Role;
 import java.time.Instant;
 import java.util.List;
@@ -38,7 +39,8 @@ final class SynchronizingBngOperationsTest {
         assertThat(sync().get("last_call_ms").asLong()).isPositive();
         assertThat(sync().get("last_table_ms").asLong()).isZero();
         assertThat(alertKinds()).isEmpty();
-        String key = http.cluster.access.key("tenant", Role.READER, new Limits(List.of("homes"), List.of(), List.of()));
+        String key = http.cluster.access.key(
+                "tenant", Role.READER, new Limits(List.of("homes"), List.of(), List.of(), Grants.NONE, ""));
         assertThat(http.get("/api/v1/bngs", "Authorization", "Bearer " + key).text("total"))
                 .isEqualTo("0");
 

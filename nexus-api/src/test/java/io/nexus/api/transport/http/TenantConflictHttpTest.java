@@ -3,6 +3,7 @@ package io.nexus.api.transport.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.statemachine.model.Credential;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.Role;
 import java.time.Instant;
 import java.util.List;
@@ -76,8 +77,8 @@ final class TenantConflictHttpTest {
     }
 
     private String asTenant(String path) {
-        String key =
-                http.cluster.access.key("red", Role.READER, new Credential.Limits(List.of("v4"), List.of(), List.of()));
+        String key = http.cluster.access.key(
+                "red", Role.READER, new Credential.Limits(List.of("v4"), List.of(), List.of(), Grants.NONE, ""));
         HttpFixture.Answer answer = http.get(path, "Authorization", "Bearer " + key);
         assertThat(answer.status()).as(answer.body()).isEqualTo(200);
         return answer.body();

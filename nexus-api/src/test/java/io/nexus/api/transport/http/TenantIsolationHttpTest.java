@@ -180,7 +180,9 @@ final class TenantIsolationHttpTest {
         Caller byIsp = caller("by-isp", Role.PROVISIONER, List.of(), List.of(), List.of("blue-isp"));
         Grants inRed = new Grants(List.of("red=10.0.0.0/8"), List.of(), false);
         Caller byPool = new Caller(http.cluster.access.key(
-                "by-pool", Role.PROVISIONER, new Limits(List.of("blue-1", "planned"), List.of(), List.of(), inRed)));
+                "by-pool",
+                Role.PROVISIONER,
+                new Limits(List.of("blue-1", "planned"), List.of(), List.of(), inRed, "")));
 
         bySpace.expect(201, "POST", "/api/v1/pools", "{'id':'red-2','cidr':'10.1.0.0/24','space':'red'}");
         bySpace.expect(200, "PUT", "/api/v1/groups/red-group", "{'pools':['red-1','red-2']}");
@@ -522,7 +524,7 @@ final class TenantIsolationHttpTest {
     }
 
     private Caller caller(String name, Role role, List<String> pools, List<String> spaces, List<String> isps) {
-        return new Caller(http.cluster.access.key(name, role, new Limits(pools, spaces, isps)));
+        return new Caller(http.cluster.access.key(name, role, new Limits(pools, spaces, isps, Grants.NONE, "")));
     }
 
     /** Sends requests with one key, or with none. Bodies use single quotes. */

@@ -10,6 +10,7 @@ import io.grpc.stub.MetadataUtils;
 import io.nexus.api.transport.grpc.GrpcServer;
 import io.nexus.api.transport.http.HttpFixture.Answer;
 import io.nexus.statemachine.model.Credential.Limits;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.Role;
 import java.util.List;
 
@@ -21,7 +22,8 @@ final class TwoIsps implements AutoCloseable {
     final HttpFixture http = new HttpFixture();
 
     /** The key of a provisioner that is limited to the ISP acme. */
-    final String key = key("acme", Role.PROVISIONER, new Limits(List.of(), List.of(), List.of("acme")));
+    final String key =
+            key("acme", Role.PROVISIONER, new Limits(List.of(), List.of(), List.of("acme"), Grants.NONE, ""));
 
     private final String operatorKey = key("operator", Role.ADMIN, Limits.NONE);
 

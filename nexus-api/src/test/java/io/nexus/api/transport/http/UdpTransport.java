@@ -1,6 +1,7 @@
 package io.nexus.api.transport.http;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.nexus.api.config.RadiusClients;
 import io.nexus.api.error.StatusTable;
 import io.nexus.api.transport.http.HttpFixture.Answer;
 import io.nexus.api.transport.http.json.RadiusJson;
@@ -35,7 +36,12 @@ final class UdpTransport {
     UdpTransport(HttpFixture http) {
         this.http = http;
         caller = new UdpCaller(new ClusterDecisions(
-                http.radius, http.cluster.accessControl(), Duration.ofSeconds(5), http.cluster.meters, "n1"));
+                http.radius,
+                http.cluster.accessControl(),
+                Duration.ofSeconds(5),
+                http.cluster.meters,
+                "n1",
+                () -> new RadiusClients(List.of())));
     }
 
     Answer post(String path, String body) {

@@ -6,6 +6,7 @@ import io.nexus.api.service.access.Scope;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.TablePageResult;
 import io.nexus.statemachine.model.Credential;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.PoolEntry;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -194,7 +195,7 @@ final class UnplacedSessionsTest {
     }
 
     private SyncCaller scopedTo(String pool) {
-        Credential.Limits limits = new Credential.Limits(List.of(pool), List.of(), List.of());
+        Credential.Limits limits = new Credential.Limits(List.of(pool), List.of(), List.of(), Grants.NONE, "");
         return new SyncCaller(
                 node.cluster,
                 "bng-1",

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.nexus.api.transport.http.HttpFixture.Answer;
 import io.nexus.statemachine.model.Credential.Limits;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.Role;
 import java.util.List;
 import java.util.stream.Stream;
@@ -130,7 +131,8 @@ final class UsageHttpTest {
         http.pool("theirs", "10.0.1.0/24");
         http.post("/api/v1/groups", "{\"id\":\"both\",\"pools\":[\"mine\",\"theirs\"]}");
         allocate("theirs", "10.0.1.7");
-        String key = http.cluster.access.key("tenant", Role.READER, new Limits(List.of("mine"), List.of(), List.of()));
+        String key = http.cluster.access.key(
+                "tenant", Role.READER, new Limits(List.of("mine"), List.of(), List.of(), Grants.NONE, ""));
         String[] tenant = {"Accept", "*/*", "Authorization", "Bearer " + key};
 
         for (String route : List.of("/usage", "/map", "/map?prefix=10.9.0.0/24")) {

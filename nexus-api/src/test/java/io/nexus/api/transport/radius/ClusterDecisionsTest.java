@@ -12,6 +12,7 @@ import io.nexus.api.config.InterimInterval;
 import io.nexus.api.config.LoginExemption;
 import io.nexus.api.config.NetmaskMeaning;
 import io.nexus.api.config.RadiusClient;
+import io.nexus.api.config.RadiusClients;
 import io.nexus.api.config.Reauthenticates;
 import io.nexus.api.config.ReplyRules;
 import io.nexus.api.error.Problem;
@@ -19,6 +20,7 @@ import io.nexus.api.error.Problems;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.NewPools;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.pool.IspService;
 import io.nexus.api.service.radius.DroppedReports;
@@ -32,6 +34,7 @@ import io.nexus.api.v1.ListRefusalsRequest;
 import io.nexus.api.v1.Refusal;
 import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.model.Credential;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.Role;
@@ -68,7 +71,8 @@ class ClusterDecisionsTest {
             access,
             Duration.ofSeconds(5),
             cluster.meters,
-            "n1");
+            "n1",
+            () -> new RadiusClients(List.of()));
     private RadiusClient client = UdpCaller.client(List.of("homes"), "", "", "");
     private int sessions;
 
@@ -127,7 +131,7 @@ class ClusterDecisionsTest {
     void learningPool_rejectsANewLogin_butNoSessionThatMayBeRunning() {
         PoolEntry pool = cluster.directory.byId("homes");
         cluster.router
-                .submit(pool.segment(), 1, new LearningCommand.Begin(pool.instance(), 1, 0, 0), Long.MAX_VALUE)
+                .submit(pool.segment(), 1, new LearningCommand.Begin(pool.instance(), 1, 0, 0, 0), Long.MAX_VALUE)
                 .join();
 
         assertThat(reply("User-Name=jane"))
@@ -190,7 +194,7 @@ class ClusterDecisionsTest {
     void vendorsIpv6Address_isLeasedFromAReportAndFromAReply() {
         cluster.pools
                 .create(
-                        new Requests.NewPool("v6", "2001:db8::/56", 64, "", List.of(), List.of(), "", 3_600, Map.of()),
+                        NewPools.of("v6", "2001:db8::/56", 64, "", List.of(), List.of(), "", 3_600, Map.of()),
                         "",
                         Idempotency.NONE,
                         LocalCluster.deadline())
@@ -231,9 +235,9 @@ class ClusterDecisionsTest {
         assertThat(reply("User-Name=c", "reply:" + ADDRESS + "=10.8.2.9", block))
                 .containsOnlyKeys("Reply-Message");
 
-        useRules(new ReplyRules(NetmaskMeaning.SUBNET, List.of(), List.of()));
+        useRules(new ReplyRules(NetmaskMeaning.SUBNET, List.of(), List.of(), false, Reauthenticates.AUTO));
         address("User-Name=c", "reply:" + ADDRESS + "=10.8.2.9", block);
-        useRules(new ReplyRules(NetmaskMeaning.ROUTE, List.of(), List.of()));
+        useRules(new ReplyRules(NetmaskMeaning.ROUTE, List.of(), List.of(), false, Reauthenticates.AUTO));
         assertThat(reply("User-Name=d", habit)).containsOnlyKeys("Reply-Message");
     }
 
@@ -248,7 +252,10 @@ class ClusterDecisionsTest {
                 .doesNotContainKey("Framed-Pool");
         assertThat(reply("User-Name=c", "reply:Framed-Pool=local")).containsOnlyKeys("Framed-Pool");
 
-        cluster.access.key("tenant", Role.PROVISIONER, new Credential.Limits(List.of(), List.of("red"), List.of()));
+        cluster.access.key(
+                "tenant",
+                Role.PROVISIONER,
+                new Credential.Limits(List.of(), List.of("red"), List.of(), Grants.NONE, ""));
         pool("local", "10.9.0.0/28", "red");
         assertThat(reply("User-Name=c", "reply:Framed-Pool=local"))
                 .as("a tenant's pool")
@@ -278,7 +285,9 @@ class ClusterDecisionsTest {
         useRules(new ReplyRules(
                 NetmaskMeaning.AUTO,
                 List.of(new LoginExemption("User-Name", "nagios"), new LoginExemption("Mikrotik-Group", "vpn")),
-                List.of(new LoginExemption("Cisco-AVPair", "ip:vrf-id=*"))));
+                List.of(new LoginExemption("Cisco-AVPair", "ip:vrf-id=*")),
+                false,
+                Reauthenticates.AUTO));
 
         address("User-Name=nagios2", "reply:Mikrotik-Group=gold");
         assertThat(reply("User-Name=joe", "reply:Mikrotik-Group=vpn", "reply:" + taken))
@@ -549,7 +558,10 @@ class ClusterDecisionsTest {
         assertSilent(Reason.PERMISSION_DENIED, login("User-Name=jane"));
         assertSilent(Reason.PERMISSION_DENIED, report(start));
 
-        cluster.access.key("tenant", Role.BNG, new Credential.Limits(List.of("homes-north"), List.of(), List.of()));
+        cluster.access.key(
+                "tenant",
+                Role.BNG,
+                new Credential.Limits(List.of("homes-north"), List.of(), List.of(), Grants.NONE, ""));
         assertThat(reply("User-Name=jane"))
                 .containsEntry("Reply-Message", List.of("No address was assigned: PERMISSION_DENIED"));
         report(start).join(); // for this credential, the address lies in no pool
@@ -676,7 +688,7 @@ class ClusterDecisionsTest {
     private void pool(String id, String cidr, String space) {
         cluster.pools
                 .create(
-                        new Requests.NewPool(id, cidr, 0, "", List.of(), List.of(), space, 3_600, Map.of()),
+                        NewPools.of(id, cidr, 0, "", List.of(), List.of(), space, 3_600, Map.of()),
                         "",
                         Idempotency.NONE,
                         LocalCluster.deadline())

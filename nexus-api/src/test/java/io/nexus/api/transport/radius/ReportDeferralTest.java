@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.config.RadiusClient;
+import io.nexus.api.config.RadiusClientEntries;
 import io.nexus.api.config.SharedSecret;
 import io.nexus.api.transport.radius.codec.Attribute;
 import io.nexus.api.transport.radius.codec.RadiusMessage;
@@ -25,7 +26,7 @@ final class ReportDeferralTest {
     private static final int ACCOUNTING_ON = 7;
     private static final int SECONDS = 60;
     private static final int COMMIT_MILLIS = 5;
-    private static final RadiusClient CLIENT = new RadiusClient(
+    private static final RadiusClient CLIENT = RadiusClientEntries.of(
             "bngs",
             List.of(),
             new SharedSecret("a secret".getBytes(UTF_8)),

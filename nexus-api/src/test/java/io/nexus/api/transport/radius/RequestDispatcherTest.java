@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.config.ClientsFiles;
 import io.nexus.api.config.RadiusClient;
+import io.nexus.api.config.RadiusClientEntries;
 import io.nexus.api.config.RadiusClients;
 import io.nexus.api.config.SharedSecret;
 import io.nexus.api.error.Problem;
@@ -928,7 +929,7 @@ final class RequestDispatcherTest {
     }
 
     private static RadiusClients clients(RadiusClient.Mode mode, boolean isUnsigned) {
-        return new RadiusClients(List.of(new RadiusClient(
+        return new RadiusClients(List.of(RadiusClientEntries.of(
                 "bngs",
                 List.of(AddressText.parsePrefix("192.0.2.0/24").get()),
                 new SharedSecret(SECRET),

@@ -3,6 +3,7 @@ package io.nexus.api.transport.radius;
 import io.nexus.api.config.InterimInterval;
 import io.nexus.api.config.NetmaskMeaning;
 import io.nexus.api.config.RadiusClient;
+import io.nexus.api.config.RadiusClientEntries;
 import io.nexus.api.config.Reauthenticates;
 import io.nexus.api.config.ReplyRules;
 import io.nexus.api.config.SharedSecret;
@@ -57,7 +58,7 @@ public record UdpCaller(ClusterDecisions decisions) {
     }
 
     public static RadiusClient client(List<String> pools, String space, String subscriberId, String credential) {
-        return new RadiusClient(
+        return RadiusClientEntries.of(
                 "bngs",
                 List.of(),
                 new SharedSecret(new byte[] {1}),

@@ -63,18 +63,7 @@ public final class ImportFile {
             TimeText.@Nullable DateOrder dateOrder,
             String space,
             List<String> ignoredColumns,
-            boolean createsPools) {
-        public Settings(
-                Map<String, String> columns,
-                String poolId,
-                boolean skipsFree,
-                boolean isReservations,
-                @Nullable ZoneId zone,
-                TimeText.@Nullable DateOrder dateOrder,
-                String space) {
-            this(columns, poolId, skipsFree, isReservations, zone, dateOrder, space, List.of(), false);
-        }
-    }
+            boolean createsPools) {}
 
     /**
      * A validation error in one row.

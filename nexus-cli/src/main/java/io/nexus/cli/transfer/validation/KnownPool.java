@@ -6,8 +6,10 @@ import io.nexus.api.v1.PoolSpec;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.Family;
+import io.nexus.statemachine.model.PoolExtent;
 import io.nexus.statemachine.model.PoolOptions;
 import io.nexus.statemachine.model.PoolRange;
+import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.RadiusAttribute;
 import io.nexus.statemachine.model.TypedAddresses;
@@ -58,7 +60,20 @@ public record KnownPool(
                 pool.getGateway().isEmpty() ? null : require("gateway", TypedAddresses.address(pool.getGateway()));
         try {
             var spec = new io.nexus.statemachine.model.PoolSpec(
-                            pool.getId(), DEFAULT_SPACE, cidr, length, gateway, exclusions, List.of(), 0, Map.of())
+                            pool.getId(),
+                            DEFAULT_SPACE,
+                            cidr,
+                            length,
+                            gateway,
+                            exclusions,
+                            List.of(),
+                            0,
+                            Map.of(),
+                            PoolTerms.DEFAULT,
+                            cidr,
+                            0,
+                            PoolExtent.of(cidr),
+                            PoolOptions.DEFAULT)
                     .withOptions(new PoolOptions(attribute, pool.getAllAddresses()).withOnRequest(onRequest));
             AddressPlan plan = AddressPlan.of(range == null ? spec : spec.withRange(PoolRange.of(range, cidr)));
             return new KnownPool(

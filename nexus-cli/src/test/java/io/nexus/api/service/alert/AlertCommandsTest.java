@@ -35,7 +35,10 @@ import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.PoolExtent;
+import io.nexus.statemachine.model.PoolOptions;
 import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Role;
 import io.nexus.statemachine.model.UnplacedSessions;
 import io.nexus.statemachine.rows.CollisionRow;
@@ -88,7 +91,13 @@ final class AlertCommandsTest {
                     List.of(),
                     List.of(),
                     3600,
-                    Map.of()),
+                    Map.of(),
+                    PoolTerms.DEFAULT,
+                    AddressText.parseAddressOrPrefix("10.0.0.0/24").get(),
+                    0,
+                    PoolExtent.of(
+                            AddressText.parseAddressOrPrefix("10.0.0.0/24").get()),
+                    PoolOptions.DEFAULT),
             1,
             1);
 

@@ -44,7 +44,9 @@ class StatedFactsTest {
 
     private static ImportFile read(String text) throws IOException {
         ImportFile file = ImportFiles.read(
-                new ImportFile.Settings(Map.of(), "", true, false, ZoneOffset.UTC, null, ""), Map.of(), text);
+                new ImportFile.Settings(Map.of(), "", true, false, ZoneOffset.UTC, null, "", List.of(), false),
+                Map.of(),
+                text);
         assertThat(file.problems()).isEmpty();
         return file;
     }
@@ -182,7 +184,7 @@ class StatedFactsTest {
         PoolSpec homes =
                 PoolSpec.newBuilder().setId("homes").setCidr("10.9.0.0/24").build();
         ImportFile file = ImportFiles.read(
-                new ImportFile.Settings(Map.of(), "other", false, false, null, null, ""),
+                new ImportFile.Settings(Map.of(), "other", false, false, null, null, "", List.of(), false),
                 Map.of(
                         "homes",
                         homes,

@@ -66,8 +66,10 @@ final class PoolProposalTest {
     }
 
     private ImportFile read() {
-        ImportFile file =
-                new ImportFile(new ImportFile.Settings(Map.of(), "", false, false, null, null, ""), existing, Map.of());
+        ImportFile file = new ImportFile(
+                new ImportFile.Settings(Map.of(), "", false, false, null, null, "", List.of(), false),
+                existing,
+                Map.of());
         RowValidator sink = file.validator(false);
         sink.layout(new SourceLayout("test", Map.of("space", "VRF"), List.of(), Set.of()));
         content.forEach(part -> part.accept(sink));
@@ -114,7 +116,8 @@ final class PoolProposalTest {
     }
 
     private static ImportFile parse(String text) throws IOException {
-        return ImportFiles.read(new ImportFile.Settings(Map.of(), "", false, false, null, null, ""), Map.of(), text);
+        return ImportFiles.read(
+                new ImportFile.Settings(Map.of(), "", false, false, null, null, "", List.of(), false), Map.of(), text);
     }
 
     @Test

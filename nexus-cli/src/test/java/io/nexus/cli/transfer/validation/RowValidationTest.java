@@ -51,7 +51,7 @@ final class RowValidationTest {
     }
 
     private static ImportFile.Settings settings(String pool, String space, boolean isReservations) {
-        return new ImportFile.Settings(Map.of(), pool, false, isReservations, null, null, space);
+        return new ImportFile.Settings(Map.of(), pool, false, isReservations, null, null, space, List.of(), false);
     }
 
     private RowValidator sink(Trait... traits) {
@@ -188,7 +188,8 @@ final class RowValidationTest {
     void ambiguousTimeNamesTheLineTheColumnAndTheOption() {
         row(sink(), "a", "10.0.0.2", "expires_at", "2030-04-03 10:00");
         row(sink(), "b", "10.0.0.3", "expires_at", "03/04/2030 10:00 UTC");
-        var dayFirst = new ImportFile.Settings(Map.of(), "", false, false, ZoneOffset.UTC, TimeText.DateOrder.DMY, "");
+        var dayFirst = new ImportFile.Settings(
+                Map.of(), "", false, false, ZoneOffset.UTC, TimeText.DateOrder.DMY, "", List.of(), false);
         row(sink(dayFirst), "c", "10.0.0.4", "expires_at", "03/04/2030");
 
         assertThat(problems().get(0)).contains("line 1, Valid Until", "--zone");

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class UnimportedAddressesTest {
     private static final ImportFile.Settings SETTINGS =
-            new ImportFile.Settings(Map.of(), "", false, false, ZoneOffset.UTC, null, "");
+            new ImportFile.Settings(Map.of(), "", false, false, ZoneOffset.UTC, null, "", List.of(), false);
     private static final Map<String, PoolSpec> POOLS = Map.of(
             "v4",
                     PoolSpec.newBuilder()

@@ -150,7 +150,8 @@ public record AddressReclaimer(BatchTransaction transaction, AllocateHandler all
                 0,
                 0,
                 0,
-                0);
+                0,
+                null);
         UnitState unit = transaction.unit(disputed.pool(), disputed.unit());
         long leaseSeconds = Math.max(1, TimeUnit.MILLISECONDS.toSeconds(heir.expiresAtMillis() - heir.seenAtMillis()));
         if (unit.isAllocated()

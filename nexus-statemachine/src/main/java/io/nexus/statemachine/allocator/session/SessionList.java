@@ -5,6 +5,7 @@ import static io.nexus.statemachine.allocator.session.Loops.filter;
 
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
+import io.nexus.statemachine.model.Claims;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
@@ -139,7 +140,7 @@ public final class SessionList {
         }
         return DisplacedSessions.bindByPrecedence(
                 binding == null
-                        ? new LeaseUsage(null, sessions, importMarker, importState)
+                        ? new LeaseUsage(null, sessions, importMarker, importState, Claims.NONE)
                         : new LeaseUsage(binding, sessions, doubtSinceMillis));
     }
 

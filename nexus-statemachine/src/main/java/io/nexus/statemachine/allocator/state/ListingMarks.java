@@ -101,7 +101,8 @@ public record ListingMarks(BatchTransaction transaction) {
                 now,
                 0,
                 0,
-                new Suspicion(Suspicion.Cause.UNLISTED, mark.bng(), lease, leaseMillis(pool), 0, false, 0));
+                new Suspicion(Suspicion.Cause.UNLISTED, mark.bng(), lease, leaseMillis(pool), 0, false, 0),
+                false);
     }
 
     /** A listing does not show the line, so a lease from before lost writes stays unverified. */

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * since the loss verifies a lease. {@code LearningHandler} changes the phases. Single-threaded.
  */
 public final class LostWrites {
-    private static final LearningRow NONE = new LearningRow(new Loss(0, 0, 0, 0, 0, 0, 0), Phase.OVER, 0, List.of());
+    private static final LearningRow NONE = new LearningRow(new Loss(0, 0, 0, 0, 0, 0, 0, 0), Phase.OVER, 0, List.of());
 
     private LearningRow stored = NONE;
     private LearningRow row = NONE;

@@ -46,7 +46,7 @@ public final class PoolUpdates {
         change(
                 pool,
                 current -> current == null
-                        ? new PoolRow(pool.entry(), sealed)
+                        ? new PoolRow(pool.entry(), sealed, 0)
                         : current.become(pool.entry(), sealed, clockMillis));
     }
 

@@ -70,7 +70,7 @@ public final class RecoveryProgress {
         if (row != null && row.incarnation() >= incarnation.number()) {
             return Accepted.UNCHANGED;
         }
-        row = new RecoveryRow(incarnation.number(), !incarnation.holding(), 0, 0, 0);
+        row = new RecoveryRow(incarnation.number(), !incarnation.holding(), 0, 0, 0, 0);
         return Accepted.CHANGED;
     }
 

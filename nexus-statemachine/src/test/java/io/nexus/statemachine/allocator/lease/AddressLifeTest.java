@@ -29,6 +29,7 @@ import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.Stage;
+import io.nexus.statemachine.model.Thresholds;
 import io.nexus.statemachine.rows.NexusIndexRule;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +46,17 @@ class AddressLifeTest {
 
     /** A /29: five addresses, .2 to .6. */
     private void pool(HoldPolicy policy, long holdSeconds, long quarantineSeconds) {
-        pool(new PoolTerms(AllocPolicy.ROTATE, policy, holdSeconds, quarantineSeconds, 900, 30, 0, 86_400));
+        pool(new PoolTerms(
+                AllocPolicy.ROTATE,
+                policy,
+                holdSeconds,
+                quarantineSeconds,
+                900,
+                30,
+                0,
+                86_400,
+                false,
+                Thresholds.NONE));
     }
 
     private void pool(PoolTerms terms) {
@@ -63,11 +74,11 @@ class AddressLifeTest {
     }
 
     private static Command.Confirm confirm(String subscriber, long ttlSeconds) {
-        return new Command.Confirm(1, Identity.of(subscriber), null, null, ttlSeconds);
+        return new Command.Confirm(1, Identity.of(subscriber), null, null, ttlSeconds, Attachment.NONE);
     }
 
     private static Command.Decline decline(String subscriber) {
-        return new Command.Decline(1, Identity.of(subscriber), null);
+        return new Command.Decline(1, Identity.of(subscriber), null, 0, "");
     }
 
     private Prefix give(String subscriber) {
@@ -167,7 +178,8 @@ class AddressLifeTest {
     /** A subscriber with two routers, one of which asks for two prefixes. */
     @Test
     void delegatedPrefixes_comeBackToTheClientThatHadEach() {
-        PoolTerms terms = new PoolTerms(AllocPolicy.ROTATE, HoldPolicy.STRICT, HOLD, REST, 900, 30, 0, 86_400);
+        PoolTerms terms = new PoolTerms(
+                AllocPolicy.ROTATE, HoldPolicy.STRICT, HOLD, REST, 900, 30, 0, 86_400, false, Thresholds.NONE);
         segment.with(1, TestSegment.with(spec("2001:db8::/54", 56, 0), terms));
         byte[] duid = {0, 3, 0, 1, 2};
         List<Identity> clients = List.of(
@@ -177,7 +189,7 @@ class AddressLifeTest {
         List<Prefix> given = new ArrayList<>();
         clients.forEach(client -> given.add(give(client)));
         assertThat(given).doesNotHaveDuplicates();
-        clients.forEach(client -> segment.accepted(new Command.Release(1, client, null)));
+        clients.forEach(client -> segment.accepted(new Command.Release(1, client, null, 0, "")));
         give("b");
         segment.rejected(allocate(1, "c"), Reason.POOL_EXHAUSTED);
 
@@ -187,7 +199,7 @@ class AddressLifeTest {
     }
 
     private Prefix give(Identity owner) {
-        return segment.allocation(new Command.Allocate(1, owner, TestSegment.NO_MAC, null, null, 0))
+        return segment.allocation(new Command.Allocate(1, owner, TestSegment.NO_MAC, null, null, 0, Attachment.NONE))
                 .prefix();
     }
 
@@ -209,7 +221,8 @@ class AddressLifeTest {
 
     @Test
     void manyLeasesThatEndAtOnce_areReclaimedInBoundedBatches() {
-        PoolTerms terms = new PoolTerms(AllocPolicy.ROTATE, HoldPolicy.SOFT, 10, 0, 0, 30, 0, 86_400);
+        PoolTerms terms =
+                new PoolTerms(AllocPolicy.ROTATE, HoldPolicy.SOFT, 10, 0, 0, 30, 0, 86_400, false, Thresholds.NONE);
         SegmentEngine engine = new SegmentEngine(TestSegment.SEGMENT);
         MapRows rows = new MapRows(new NexusIndexRule());
         engine.load(rows, null);
@@ -296,7 +309,8 @@ class AddressLifeTest {
         assertThat(confirmed.expiresAtMillis()).isEqualTo(segment.clock + 600_000);
         assertThat(segment.accepted(confirm("a", 60)).changed()).isFalse();
         segment.rejected(
-                new Command.Confirm(1, Identity.of("a"), address("10.0.0.6"), null, 60), Reason.NO_SUCH_ALLOCATION);
+                new Command.Confirm(1, Identity.of("a"), address("10.0.0.6"), null, 60, Attachment.NONE),
+                Reason.NO_SUCH_ALLOCATION);
     }
 
     @Test

@@ -17,8 +17,9 @@ import io.nexus.statemachine.engine.Applied;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Identity;
-import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.PoolSpecBuilder;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
 import java.util.ArrayList;
@@ -94,7 +95,8 @@ class AllocateTest {
         Set<Prefix> given = new HashSet<>();
         for (Identity owner : List.of(
                 Identity.of("a"), new Identity("a", duid, 0), new Identity("a", duid, 1), new Identity("a", duid, 2))) {
-            Command.Allocate command = new Command.Allocate(1, owner, TestSegment.NO_MAC, null, null, 0);
+            Command.Allocate command =
+                    new Command.Allocate(1, owner, TestSegment.NO_MAC, null, null, 0, Attachment.NONE);
             Prefix first = segment.allocation(command).prefix();
             assertThat(segment.allocation(command).prefix()).isEqualTo(first);
             given.add(first);
@@ -107,16 +109,17 @@ class AllocateTest {
         AddressRange excluded = new AddressRange(address("10.0.0.4"), address("10.0.0.6"));
         segment.with(
                 1,
-                new PoolSpec(
-                        "p",
-                        "default",
-                        prefix("10.0.0.0/29"),
-                        32,
-                        address("10.0.0.2"),
-                        List.of(excluded),
-                        List.of(),
-                        0,
-                        Map.of()));
+                new PoolSpecBuilder(
+                                "p",
+                                "default",
+                                prefix("10.0.0.0/29"),
+                                32,
+                                address("10.0.0.2"),
+                                List.of(excluded),
+                                List.of(),
+                                0,
+                                Map.of())
+                        .build());
         assertThat(segment.allocation(allocate(1, "a")).prefix()).isEqualTo(address("10.0.0.1"));
         assertThat(segment.allocation(allocate(1, "b")).prefix()).isEqualTo(address("10.0.0.3"));
         segment.rejected(allocate(1, "c"), Reason.POOL_EXHAUSTED);
@@ -277,20 +280,21 @@ class AllocateTest {
                 .isEqualTo("duid");
         assertThat(field(Identity.of("a"), new byte[5])).isEqualTo("mac");
         Identity longest = new Identity("ü".repeat(128), new byte[128], -1);
-        assertThat(segment.allocation(new Command.Allocate(1, longest, new byte[6], null, null, 0))
+        assertThat(segment.allocation(new Command.Allocate(1, longest, new byte[6], null, null, 0, Attachment.NONE))
                         .owner())
                 .isEqualTo(longest);
     }
 
     private String field(Identity owner, byte[] mac) {
-        return segment.rejected(new Command.Allocate(1, owner, mac, null, null, 0), Reason.INVALID_FIELD)
+        return segment.rejected(
+                        new Command.Allocate(1, owner, mac, null, null, 0, Attachment.NONE), Reason.INVALID_FIELD)
                 .field();
     }
 
     @Test
     void commandsOfTheMetaGroup_areRefused_withoutEffect() {
         segment.rejected(new Command.FindPool("p"), Reason.INVARIANT_BROKEN);
-        segment.rejected(new Command.CreatePool(spec("10.0.0.0/24", 32, 0)), Reason.INVARIANT_BROKEN);
+        segment.rejected(new Command.CreatePool(spec("10.0.0.0/24", 32, 0), List.of()), Reason.INVARIANT_BROKEN);
         assertThat(segment.seq).isZero();
     }
 }

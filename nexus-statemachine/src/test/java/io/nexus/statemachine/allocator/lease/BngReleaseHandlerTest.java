@@ -10,6 +10,7 @@ import io.nexus.statemachine.allocator.TestSegment;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.HoldPolicy;
@@ -26,7 +27,8 @@ final class BngReleaseHandlerTest {
             new ClaimSegment(new TestSegment(2), ClaimSegment.spec("10.0.0.0/28", TTL, HoldPolicy.SOFT, 0));
     private final TestSegment segment = pool.segment;
     private final TestBng bng = pool.bng("bng-1");
-    private final Command release = new Command.ReleaseGateway(POOL, bng.gateway());
+    private final Command release =
+            new Command.ReleaseGateway(POOL, bng.gateway(), 0, Command.ReleaseGateway.UNDIVIDED);
 
     @Test
     void releaseOfMoreSuspectAddressesThanABatchChanges_asksToBeSentAgain() {
@@ -86,7 +88,8 @@ final class BngReleaseHandlerTest {
         segment.accepted(new Command.Allocate(POOL, Identity.of("ann"), mac, null, null, 0, bng.attachment()));
         segment.accepted(release);
 
-        Allocation bob = segment.allocation(new Command.Allocate(POOL, Identity.of("bob"), mac, null, null, 0));
+        Allocation bob =
+                segment.allocation(new Command.Allocate(POOL, Identity.of("bob"), mac, null, null, 0, Attachment.NONE));
 
         assertThat(bob.prefix()).isEqualTo(reserved);
     }

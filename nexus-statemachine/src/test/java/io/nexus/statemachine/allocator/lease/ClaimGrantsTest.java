@@ -10,6 +10,7 @@ import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Reason;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,10 +32,11 @@ final class ClaimGrantsTest {
         Allocation atOther = other.allocate("ann");
         Command confirmation = isRenewal
                 ? new Command.Renew(POOL, offer.holder(), 0, 0, bng.attachment())
-                : new Command.Confirm(POOL, offer.holder(), offer.prefix(), null, 0);
+                : new Command.Confirm(POOL, offer.holder(), offer.prefix(), null, 0, Attachment.NONE);
 
         segment.rejected(
-                new DedupCommand.Retry(new ClaimCommand.Call(confirmation), 1_000, 1_000), Reason.RETRY_EXPIRED);
+                new DedupCommand.Retry(new ClaimCommand.Call(confirmation, ClaimCommand.Caller.PLAIN), 1_000, 1_000),
+                Reason.RETRY_EXPIRED);
 
         assertThat(TestBng.granted(other.renew(atOther)).attachment()).isEqualTo(other.attachment());
     }
@@ -48,7 +50,9 @@ final class ClaimGrantsTest {
         bng.release(ann, ann.generation(), null);
 
         segment.rejected(
-                new ClaimCommand.Call(new Command.Renew(POOL, ann.holder(), 0, ann.generation())),
+                new ClaimCommand.Call(
+                        new Command.Renew(POOL, ann.holder(), 0, ann.generation(), Attachment.NONE),
+                        ClaimCommand.Caller.PLAIN),
                 Reason.NO_SUCH_ALLOCATION);
 
         assertThat(TestBng.granted(bng.renew(ann)).attachment()).isEqualTo(bng.attachment());

@@ -19,6 +19,7 @@ import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.model.Thresholds;
 import io.nexus.statemachine.rows.CutoffsRow;
 import io.nexus.statemachine.rows.HistoryRow;
 import io.nexus.statemachine.rows.RowKeys;
@@ -32,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A gateway restarts: everything that was given through it is released by one command. */
 class GatewayReleaseTest {
     private static final PoolTerms HELD =
-            new PoolTerms(AllocPolicy.ROTATE, HoldPolicy.STRICT, 3_600, 0, 0, 60, 0, 86_400);
+            new PoolTerms(AllocPolicy.ROTATE, HoldPolicy.STRICT, 3_600, 0, 0, 60, 0, 86_400, false, Thresholds.NONE);
 
     private TestSegment segment = new TestSegment();
 
@@ -61,7 +62,7 @@ class GatewayReleaseTest {
     }
 
     private static Command.ReleaseGateway release(String gateway) {
-        return new Command.ReleaseGateway(1, gateway);
+        return new Command.ReleaseGateway(1, gateway, 0, Command.ReleaseGateway.UNDIVIDED);
     }
 
     private long leftToDo() {
@@ -246,7 +247,8 @@ class GatewayReleaseTest {
         pool(4, TestSegment.FORGETFUL);
 
         segment.rejected(release(""), Reason.INVALID_FIELD);
-        segment.rejected(new Command.ReleaseGateway(9, "bng-1"), Reason.NO_SUCH_POOL);
+        segment.rejected(
+                new Command.ReleaseGateway(9, "bng-1", 0, Command.ReleaseGateway.UNDIVIDED), Reason.NO_SUCH_POOL);
     }
 
     @Test

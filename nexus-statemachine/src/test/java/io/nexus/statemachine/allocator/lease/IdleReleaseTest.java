@@ -89,7 +89,8 @@ class IdleReleaseTest {
         segment.accepted(lease("old/3", 600, there));
         segment.accepted(lease("long, used since", 600, there));
         segment.accepted(lease("new", 600, there));
-        Command.ReleaseGateway idle = new Command.ReleaseGateway(1, "bng-1", restarted);
+        Command.ReleaseGateway idle =
+                new Command.ReleaseGateway(1, "bng-1", restarted, Command.ReleaseGateway.UNDIVIDED);
 
         List<Long> counts = new ArrayList<>();
         for (int i = 0; i < 4; i++) {

@@ -263,8 +263,8 @@ class LeaseTest {
     void lease_releasedAndGivenAgainForGood_survivesTheOldDeadline() {
         Allocation lease = segment.allocation(lease(PLAIN, "a", 60));
         segment.accepted(release(PLAIN, "a"));
-        segment.accepted(
-                new Command.Allocate(PLAIN, lease.owner(), TestSegment.NO_MAC, lease.prefix(), AllocType.PERMANENT, 0));
+        segment.accepted(new Command.Allocate(
+                PLAIN, lease.owner(), TestSegment.NO_MAC, lease.prefix(), AllocType.PERMANENT, 0, Attachment.NONE));
         segment.pass(600);
         assertThat(segment.expireDue()).isEmpty();
         assertThat(segment.accepted(new Command.Expire(PLAIN, new long[] {lease.unit()}))

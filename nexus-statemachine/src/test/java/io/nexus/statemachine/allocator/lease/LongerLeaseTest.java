@@ -110,9 +110,9 @@ class LongerLeaseTest {
         int generation = adopted(there).causalLength();
         assertThat(generation).isEqualTo(3);
         segment.restart();
-        segment.rejected(99, new Command.Release(1, WALTER, null, 1), Reason.GENERATION_CHANGED);
-        segment.accepted(97, new Command.Renew(1, WALTER, 3_600, generation));
-        segment.accepted(98, new Command.Release(1, WALTER, null, generation));
+        segment.rejected(99, new Command.Release(1, WALTER, null, 1, ""), Reason.GENERATION_CHANGED);
+        segment.accepted(97, new Command.Renew(1, WALTER, 3_600, generation, Attachment.NONE));
+        segment.accepted(98, new Command.Release(1, WALTER, null, generation, ""));
         assertThat(segment.allocation(96, exactly(1, "next", address("10.0.0.5")))
                         .causalLength())
                 .isGreaterThan(generation);
@@ -129,7 +129,8 @@ class LongerLeaseTest {
         Orphan first = renewed(left, 700, "bng-1");
         Orphan last = renewed(left, 4_000, "bng-1");
         leftLater.accepted(release(1, "walter"));
-        Allocation annas = leftLater.allocation(new Command.Allocate(1, anna, TestSegment.NO_MAC, old, null, 900));
+        Allocation annas = leftLater.allocation(
+                new Command.Allocate(1, anna, TestSegment.NO_MAC, old, null, 900, Attachment.NONE));
         for (Orphan copy : List.of(first, last, first, row(leftLater, annas))) {
             segment.pass(10);
             assertThat(adopted(copy).prefix()).isNotEqualTo(old);

@@ -18,10 +18,12 @@ import io.nexus.statemachine.model.AllocPolicy;
 import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.PoolSpecBuilder;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.Seeded;
+import io.nexus.statemachine.model.Thresholds;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -36,16 +38,18 @@ class PoolUpdateTest {
     private int revision;
 
     private static PoolTerms terms(AllocPolicy policy, boolean draining) {
-        return new PoolTerms(policy, HoldPolicy.SOFT, 60, 0, 60, 30, 0, 86_400, draining);
+        return new PoolTerms(policy, HoldPolicy.SOFT, 60, 0, 60, 30, 0, 86_400, draining, Thresholds.NONE);
     }
 
     private void become(String origin, String cidr, PoolTerms terms, String... exclusions) {
         List<AddressRange> ranges = List.of(exclusions).stream()
                 .map(text -> AddressRange.parse(text).get())
                 .toList();
-        PoolSpec spec = new PoolSpec(
-                "p", "default", prefix(cidr), 32, null, ranges, List.of(), 0, Map.of(), terms, prefix(origin));
-        PoolEntry entry = new PoolEntry(spec, 1, TestSegment.SEGMENT, revision++);
+        PoolSpec spec = new PoolSpecBuilder("p", "default", prefix(cidr), 32, null, ranges, List.of(), 0, Map.of())
+                .terms(terms)
+                .origin(prefix(origin))
+                .build();
+        PoolEntry entry = new PoolEntry(spec, 1, TestSegment.SEGMENT, revision++, false);
         assertThat(segment.accepted(new Command.OpenPool(entry)).changed()).isTrue();
         assertThat(segment.accepted(new Command.OpenPool(entry)).changed()).isFalse();
     }
@@ -85,7 +89,8 @@ class PoolUpdateTest {
 
     @Test
     void excluded_whatWasReleasedLongestAgo_doesNotKeepTheOthersBack() {
-        PoolTerms yields = new PoolTerms(AllocPolicy.LOWEST, HoldPolicy.SOFT, 86_400, 0, 60, 30, 0, 86_400, false);
+        PoolTerms yields = new PoolTerms(
+                AllocPolicy.LOWEST, HoldPolicy.SOFT, 86_400, 0, 60, 30, 0, 86_400, false, Thresholds.NONE);
         Prefix first = firstReleasedOfAll(yields);
         Set<Prefix> given = new HashSet<>();
         for (int i = 0; i < 4; i++) {
@@ -113,19 +118,12 @@ class PoolUpdateTest {
             PoolSpec small = TestSegment.with(TestSegment.spec(origin, 32, 0), PLAIN);
             grown.with(1, small);
             Prefix kept = grown.allocation(allocate(1, "a")).prefix();
-            PoolSpec wide = new PoolSpec(
-                    small.id(),
-                    "default",
-                    prefix("10.0.0.0/28"),
-                    32,
-                    null,
-                    List.of(),
-                    List.of(),
-                    0,
-                    Map.of(),
-                    PLAIN,
-                    prefix(origin));
-            grown.accepted(new Command.OpenPool(new PoolEntry(wide, 1, TestSegment.SEGMENT, 1)));
+            PoolSpec wide = new PoolSpecBuilder(
+                            small.id(), "default", prefix("10.0.0.0/28"), 32, null, List.of(), List.of(), 0, Map.of())
+                    .terms(PLAIN)
+                    .origin(prefix(origin))
+                    .build();
+            grown.accepted(new Command.OpenPool(new PoolEntry(wide, 1, TestSegment.SEGMENT, 1, false)));
             grown.restart();
             assertThat(grown.allocation(allocate(1, "a")).prefix()).isEqualTo(kept);
             Set<Prefix> given = new HashSet<>(Set.of(kept));
@@ -152,8 +150,11 @@ class PoolUpdateTest {
             long last = random.nextLong(first, 1L << bits);
             AddressRange excluded = AddressRange.parse(text(base + first) + "-" + text(base + last))
                     .get();
-            PoolSpec spec = new PoolSpec(
-                    "p", "default", cidr, 32, null, List.of(excluded), List.of(), 0, Map.of(), PLAIN, origin);
+            PoolSpec spec = new PoolSpecBuilder(
+                            "p", "default", cidr, 32, null, List.of(excluded), List.of(), 0, Map.of())
+                    .terms(PLAIN)
+                    .origin(origin)
+                    .build();
             AddressPlan plan = AddressPlan.of(spec);
             Set<Prefix> seen = new HashSet<>();
             for (long unit = 0; unit < plan.unitCount(); unit++) {
@@ -237,7 +238,7 @@ class PoolUpdateTest {
         become("10.0.0.0/29", "10.0.0.0/28", PLAIN);
         assertThat(segment.accepted(new Command.OpenPool(first)).changed()).isFalse();
         assertThat(segment.engine.pool(1).plan().unitCount()).isEqualTo(16);
-        PoolEntry other = new PoolEntry(first.spec(), 1, TestSegment.SEGMENT, 1);
+        PoolEntry other = new PoolEntry(first.spec(), 1, TestSegment.SEGMENT, 1, false);
         segment.rejected(new Command.OpenPool(other), Reason.INVARIANT_BROKEN);
     }
 }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.statemachine.allocator.TestSegment;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Reason;
 import java.util.List;
@@ -29,11 +30,11 @@ class ReleaseTest {
     void release_withPrefix_freesOnlyThat() {
         Allocation held = segment.allocation(allocate(POOL, "a"));
         Identity owner = Identity.of("a");
-        segment.rejected(new Command.Release(POOL, owner, address("10.0.0.3")), Reason.NO_SUCH_ALLOCATION);
-        assertThat(segment.rejected(new Command.Release(POOL, owner, address("10.0.9.3")), Reason.INVALID_FIELD)
+        segment.rejected(new Command.Release(POOL, owner, address("10.0.0.3"), 0, ""), Reason.NO_SUCH_ALLOCATION);
+        assertThat(segment.rejected(new Command.Release(POOL, owner, address("10.0.9.3"), 0, ""), Reason.INVALID_FIELD)
                         .field())
                 .isEqualTo("ip");
-        assertThat(segment.allocation(new Command.Release(POOL, owner, held.prefix())))
+        assertThat(segment.allocation(new Command.Release(POOL, owner, held.prefix(), 0, "")))
                 .usingRecursiveComparison()
                 .isEqualTo(held);
     }
@@ -43,12 +44,14 @@ class ReleaseTest {
         Identity first = new Identity("a", new byte[] {1}, 1);
         Identity second = new Identity("a", new byte[] {1}, 2);
         for (Identity owner : List.of(first, second)) {
-            segment.accepted(new Command.Allocate(POOL, owner, TestSegment.NO_MAC, null, null, 0));
+            segment.accepted(new Command.Allocate(POOL, owner, TestSegment.NO_MAC, null, null, 0, Attachment.NONE));
         }
-        assertThat(segment.allocation(new Command.Release(POOL, first, null)).unit())
+        assertThat(segment.allocation(new Command.Release(POOL, first, null, 0, ""))
+                        .unit())
                 .isEqualTo(2);
         segment.rejected(release(POOL, "a"), Reason.NO_SUCH_ALLOCATION);
-        assertThat(segment.allocation(new Command.Release(POOL, second, null)).unit())
+        assertThat(segment.allocation(new Command.Release(POOL, second, null, 0, ""))
+                        .unit())
                 .isEqualTo(3);
     }
 }

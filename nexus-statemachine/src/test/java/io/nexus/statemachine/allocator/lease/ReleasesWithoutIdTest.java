@@ -12,6 +12,7 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Reason;
@@ -85,8 +86,8 @@ final class ReleasesWithoutIdTest {
 
     @Test
     void provisionedLease_endsAsByAnOperator() {
-        pool.segment.accepted(
-                new Command.Allocate(POOL, Identity.of("ann"), TestSegment.NO_MAC, null, AllocType.PERMANENT, 0));
+        pool.segment.accepted(new Command.Allocate(
+                POOL, Identity.of("ann"), TestSegment.NO_MAC, null, AllocType.PERMANENT, 0, Attachment.NONE));
         Allocation ann = first.allocate("ann");
 
         release(ann, ann.generation());

@@ -214,7 +214,7 @@ class ReplayTest {
         for (long id : List.of(RELEASE, OTHER)) {
             segment.rejected(id, allocate(POOL, "a"), Reason.REQUEST_ID_REUSED);
             segment.rejected(id, release(POOL, "b"), Reason.REQUEST_ID_REUSED);
-            Command narrower = new Command.Release(POOL, Identity.of("a"), address("10.0.0.2"));
+            Command narrower = new Command.Release(POOL, Identity.of("a"), address("10.0.0.2"), 0, "");
             segment.rejected(id, narrower, Reason.REQUEST_ID_REUSED);
             segment.rejected(id, renew(POOL, "b", 5), Reason.REQUEST_ID_REUSED);
         }
@@ -256,15 +256,16 @@ class ReplayTest {
         segment.accepted(release(POOL, "a"));
         Allocation second = segment.allocation(lease(POOL, "a", 60));
         Identity owner = Identity.of("a");
-        segment.rejected(new Command.Renew(POOL, owner, 600, first.causalLength()), Reason.GENERATION_CHANGED);
-        assertThat(segment.allocation(new Command.Renew(POOL, owner, 60, second.causalLength()))
+        segment.rejected(
+                new Command.Renew(POOL, owner, 600, first.causalLength(), Attachment.NONE), Reason.GENERATION_CHANGED);
+        assertThat(segment.allocation(new Command.Renew(POOL, owner, 60, second.causalLength(), Attachment.NONE))
                         .expiresAtMillis())
                 .isEqualTo(second.expiresAtMillis());
-        segment.rejected(new Command.Renew(POOL, Identity.of("b"), 60, 1), Reason.NO_SUCH_ALLOCATION);
+        segment.rejected(new Command.Renew(POOL, Identity.of("b"), 60, 1, Attachment.NONE), Reason.NO_SUCH_ALLOCATION);
     }
 
     private static Command releaseOf(String subscriber, int generation) {
-        return new Command.Release(POOL, Identity.of(subscriber), null, generation);
+        return new Command.Release(POOL, Identity.of(subscriber), null, generation, "");
     }
 
     /* --------------- release from one gateway --------------- */
@@ -303,7 +304,8 @@ class ReplayTest {
         restartIf(restarted);
         assertThat(segment.allocation(RENEW, renew).attachment().gateway()).isEqualTo("bng-2");
         assertThat(segment.allocation(OTHER, confirm).attachment().gateway()).isEqualTo("bng-2");
-        assertThat(segment.accepted(new Command.ReleaseGateway(POOL, "bng-1")).count())
+        assertThat(segment.accepted(new Command.ReleaseGateway(POOL, "bng-1", 0, Command.ReleaseGateway.UNDIVIDED))
+                        .count())
                 .isZero();
         assertThat(segment.allocation(renew).attachment().gateway())
                 .as("a new one tells where it is now")
@@ -324,7 +326,7 @@ class ReplayTest {
     void fingerprint_matchesItsVectors() {
         assertThat(ReleaseHandler.fingerprint(release(1, "sub-000000001"))).isEqualTo(-1547502011);
         assertThat(ReleaseHandler.fingerprint(
-                        new Command.Release(9, new Identity("ü", new byte[] {1, 2}, 7), address("10.0.0.1"))))
+                        new Command.Release(9, new Identity("ü", new byte[] {1, 2}, 7), address("10.0.0.1"), 0, "")))
                 .isEqualTo(749848764);
     }
 

@@ -10,12 +10,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.statemachine.allocator.TestSegment;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.AllocPolicy;
+import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.model.Thresholds;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -32,7 +34,8 @@ class ReservationTest {
     }
 
     private void pool(int instance, String cidr, long historySeconds) {
-        PoolTerms terms = new PoolTerms(AllocPolicy.LOWEST, HoldPolicy.STRICT, 600, 60, 60, 30, 0, historySeconds);
+        PoolTerms terms = new PoolTerms(
+                AllocPolicy.LOWEST, HoldPolicy.STRICT, 600, 60, 60, 30, 0, historySeconds, false, Thresholds.NONE);
         segment.with(instance, TestSegment.with(spec(cidr, 32, 0), terms));
     }
 
@@ -41,7 +44,7 @@ class ReservationTest {
     }
 
     private static Command.Allocate from(byte[] mac, Identity owner) {
-        return new Command.Allocate(1, owner, mac, null, null, 0);
+        return new Command.Allocate(1, owner, mac, null, null, 0, Attachment.NONE);
     }
 
     @Test
@@ -114,7 +117,7 @@ class ReservationTest {
     void whoseReservedAddressRests_getsAnother_untilItHasRested() {
         segment.accepted(reserve(STATIC, Claimant.subscriber("vip")));
         assertThat(segment.allocation(allocate(1, "vip")).prefix()).isEqualTo(STATIC);
-        segment.accepted(new Command.Decline(1, Identity.of("vip"), null));
+        segment.accepted(new Command.Decline(1, Identity.of("vip"), null, 0, ""));
         assertThat(segment.allocation(allocate(1, "vip")).prefix()).isNotEqualTo(STATIC);
         segment.accepted(release(1, "vip"));
         segment.pass(60);

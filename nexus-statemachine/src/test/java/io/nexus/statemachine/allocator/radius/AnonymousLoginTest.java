@@ -13,6 +13,7 @@ import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LeaseUsage.Binding;
 import io.nexus.statemachine.model.LoginAttempt;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests logins that show no line, no session id and no Request Authenticator. */
@@ -42,6 +43,8 @@ final class AnonymousLoginTest {
                         segment.newId(),
                         LEASE_SECONDS,
                         false,
-                        FeatureLevel.LEVEL_2));
+                        FeatureLevel.LEVEL_2,
+                        false,
+                        List.of()));
     }
 }

@@ -95,6 +95,15 @@ final class LineLimitTest {
         return new Login(
                 allocate(user, line),
                 new LoginAttempt(
-                        binding, Bng.named("bng-1"), "S" + number, number, number, LEASE_SECONDS, false, featureLevel));
+                        binding,
+                        Bng.named("bng-1"),
+                        "S" + number,
+                        number,
+                        number,
+                        LEASE_SECONDS,
+                        false,
+                        featureLevel,
+                        false,
+                        List.of()));
     }
 }

@@ -37,7 +37,7 @@ final class RestartQueueTest {
         segment.pass(30);
         long aheadOfTheLog = segment.clock + 5_000;
         assertThat(segment.apply(new ExpiryCommand.QueueRestart(
-                        new SessionCommand.EndBngSessions(1, BNG, false, aheadOfTheLog, 0), 4)))
+                        new SessionCommand.EndBngSessions(1, BNG, false, aheadOfTheLog, 0, 0, false), 4)))
                 .isEqualTo(new Outcome.ReleasedPart(16, 0));
         assertThat(segment.engine.pool(1).allocated()).isEqualTo(12);
         segment.audit();
@@ -62,7 +62,9 @@ final class RestartQueueTest {
                         attempt,
                         600,
                         rejectsSecondLine,
-                        FeatureLevel.LEVEL_3));
+                        FeatureLevel.LEVEL_3,
+                        false,
+                        List.of()));
     }
 
     private void finish() {
@@ -147,8 +149,8 @@ final class RestartQueueTest {
         long restartedAt = segment.clock;
         segment.pass(1);
         IntStream.range(0, 12).forEach(i -> segment.accepted(login(Identity.of("s" + i), 1, 2, true)));
-        segment.apply(
-                new ExpiryCommand.QueueRestart(new SessionCommand.EndBngSessions(1, BNG, false, restartedAt, 0), 4));
+        segment.apply(new ExpiryCommand.QueueRestart(
+                new SessionCommand.EndBngSessions(1, BNG, false, restartedAt, 0, 0, false), 4));
         assertThat(segment.engine.pool(1).allocated()).isEqualTo(16);
         segment.accepted(login("newcomer", 2));
     }

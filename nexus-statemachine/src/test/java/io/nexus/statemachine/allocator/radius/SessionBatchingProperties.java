@@ -53,7 +53,7 @@ final class SessionBatchingProperties {
         for (int number = 0; number < BATCHES; number++) {
             if (number == BATCHES / 3) {
                 // A loss has its own batch, because LostWrites distrusts every row that this batch writes.
-                applyToBoth(new LearningCommand.Begin(1, 7, 600_000, 0));
+                applyToBoth(new LearningCommand.Begin(1, 7, 600_000, 0, 0));
             } else if (number == BATCHES / 2) {
                 applyToBoth(new LearningCommand.End(1, false));
             }

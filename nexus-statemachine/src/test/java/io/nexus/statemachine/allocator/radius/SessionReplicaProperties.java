@@ -17,6 +17,7 @@ import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.engine.Applied;
 import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
@@ -60,7 +61,8 @@ final class SessionReplicaProperties {
             List<Command> batch = new ArrayList<>(leader.engine.due(leader.clock, 10));
             if (number < 2 * IndexRule.CROWDED_ROWS && seed % 2 == 0) {
                 Identity line = new Identity("s0", new byte[0], 5_000 + number);
-                batch.add(new Command.Allocate(1, line, TestSegment.NO_MAC, null, null, 2_000 + 50L * number));
+                batch.add(new Command.Allocate(
+                        1, line, TestSegment.NO_MAC, null, null, 2_000 + 50L * number, Attachment.NONE));
             }
             for (int count = random.nextInt(4); count > 0; count--) {
                 Command command = commands.next(1 + random.nextInt(2), leader.clock);

@@ -21,6 +21,7 @@ import io.nexus.statemachine.model.Orphan;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.model.Thresholds;
 import io.nexus.statemachine.rows.RecoveryRow;
 import io.nexus.statemachine.rows.RowKeys;
 import java.util.ArrayList;
@@ -32,7 +33,8 @@ import org.junit.jupiter.api.Test;
 class AdoptionTest extends AdoptionFixture {
     @Test
     void anOwnerWhoMayComeBackToSomethingElse_hasOneOfTheTwoAfterwards() {
-        PoolTerms holds = new PoolTerms(AllocPolicy.LOWEST, HoldPolicy.STRICT, 3_600, 0, 0, 60, 0, 86_400);
+        PoolTerms holds = new PoolTerms(
+                AllocPolicy.LOWEST, HoldPolicy.STRICT, 3_600, 0, 0, 60, 0, 86_400, false, Thresholds.NONE);
         for (TestSegment each : List.of(segment, left)) {
             each.with(2, TestSegment.with(spec("10.1.0.0/28", 32, 0), holds));
         }
@@ -159,7 +161,7 @@ class AdoptionTest extends AdoptionFixture {
         assertThat(segment.history())
                 .containsExactlyInAnyOrder(
                         "walter 0 100 SUPERSEDED", "thief 100 800 RELEASED", "anna 0 600 SUPERSEDED");
-        assertThat(row()).isEqualTo(new RecoveryRow(2, true, 0, 0, 0));
+        assertThat(row()).isEqualTo(new RecoveryRow(2, true, 0, 0, 0, 0));
         assertThat(segment.allocation(exactly(1, "next", quiet.prefix())).causalLength())
                 .isGreaterThan(quiet.causalLength());
         segment.audit();
@@ -188,7 +190,7 @@ class AdoptionTest extends AdoptionFixture {
                     new Command.Allocate(1, Identity.of(subscriber), TestSegment.NO_MAC, null, null, 0, through)));
         }
         Allocation lost = left.allocation(exactly(1, "walter", over.get(2).prefix()));
-        few.accepted(new Command.ReleaseGateway(1, "bng-1"));
+        few.accepted(new Command.ReleaseGateway(1, "bng-1", 0, Command.ReleaseGateway.UNDIVIDED));
         few.accepted(begin(true));
         assertThat(few.accepted(adopt(true, orphan(lost))).allocations())
                 .extracting(Allocation::owner)
@@ -209,7 +211,7 @@ class AdoptionTest extends AdoptionFixture {
         assertThat(again.expiresAtMillis()).isEqualTo(lost.expiresAtMillis());
         assertThat(again.causalLength()).isEqualTo(lost.causalLength());
         assertThat(segment.allocation(lease(1, "walter", 3_600)).prefix()).isEqualTo(lost.prefix());
-        assertThat(row()).isEqualTo(new RecoveryRow(2, true, 1, 0, 0));
+        assertThat(row()).isEqualTo(new RecoveryRow(2, true, 1, 0, 0, 0));
         segment.restart();
         segment.rejected(exactly(1, "other", lost.prefix()), Reason.ADDRESS_TAKEN);
         segment.pass(3_601);
@@ -224,19 +226,19 @@ class AdoptionTest extends AdoptionFixture {
         assertThat(segment.accepted(adopt(true, orphan(lost))).allocations())
                 .extracting(Allocation::prefix, Allocation::owner)
                 .containsExactly(tuple(here.prefix(), here.owner()));
-        assertThat(row()).isEqualTo(new RecoveryRow(2, true, 0, 0, 1));
+        assertThat(row()).isEqualTo(new RecoveryRow(2, true, 0, 0, 1, 0));
     }
 
     @Test
     void anAddressWhoseOwnerHasAnother_restsAsLongAsHeMayUseIt() {
-        Allocation lost = left.allocation(
-                new Command.Allocate(1, Identity.of("walter"), TestSegment.NO_MAC, address("10.0.0.5"), null, 600));
+        Allocation lost = left.allocation(new Command.Allocate(
+                1, Identity.of("walter"), TestSegment.NO_MAC, address("10.0.0.5"), null, 600, Attachment.NONE));
         Allocation instead = segment.allocation(exactly(1, "walter", address("10.0.0.9")));
         segment.accepted(begin(true));
         assertThat(segment.accepted(adopt(true, orphan(lost))).allocations())
                 .extracting(Allocation::prefix, Allocation::owner)
                 .containsExactly(tuple(instead.prefix(), instead.owner()));
-        assertThat(row()).isEqualTo(new RecoveryRow(2, true, 0, 1, 0));
+        assertThat(row()).isEqualTo(new RecoveryRow(2, true, 0, 1, 0, 0));
         segment.pass(10);
         assertThat(segment.accepted(new Command.AdoptOrphans(0, List.of(orphan(lost)), false))
                         .allocations())
@@ -257,7 +259,7 @@ class AdoptionTest extends AdoptionFixture {
         assertThat(segment.accepted(adopt(true, orphan(lost))).allocations()).hasSize(1);
         assertThat(segment.accepted(adopt(true, orphan(lost))).changed()).isFalse();
         segment.accepted(begin(true));
-        assertThat(row()).isEqualTo(new RecoveryRow(2, true, 1, 0, 0));
+        assertThat(row()).isEqualTo(new RecoveryRow(2, true, 1, 0, 0, 0));
         Command restored = new Command.AdoptOrphans(
                 0,
                 List.of(

@@ -64,7 +64,7 @@ final class ClaimReclaimsTest {
         Reclaim earlier = bng.inUse("ann", ClaimSegment.address(0), 41);
         segment.pass(5);
         other.allocate("ann");
-        segment.accepted(new LearningCommand.Begin(POOL, 1, 60_000, 0));
+        segment.accepted(new LearningCommand.Begin(POOL, 1, 60_000, 0, 0));
 
         assertThat(TestBng.refused(bng.send(earlier))).isEqualTo(Reason.GENERATION_CHANGED);
     }
@@ -73,7 +73,7 @@ final class ClaimReclaimsTest {
     @CsvSource({"0, true", "1, false"})
     void suspectAddress_isReclaimedUnlessItsSessionBeganAfterTheLoss(int millisAfterLoss, boolean isReclaimed) {
         Reclaim lost = bng.inUse("ann", ClaimSegment.address(0), 41);
-        segment.accepted(new LearningCommand.Begin(POOL, 1, 0, 0));
+        segment.accepted(new LearningCommand.Begin(POOL, 1, 0, 0, 0));
         segment.accepted(new LearningCommand.End(POOL, false));
         segment.clock += millisAfterLoss;
         Allocation ann = TestBng.granted(other.send(other.request(Identity.of("ann"), ClaimSegment.address(0), 0)));
@@ -100,7 +100,7 @@ final class ClaimReclaimsTest {
     void leaseThatEndedRightAfterItsRenewal_isReclaimedFromTheHistory() {
         Allocation ann = bng.allocate("ann");
         segment.clock++;
-        bng.send(new Command.ReleaseGateway(POOL, bng.gateway()));
+        bng.send(new Command.ReleaseGateway(POOL, bng.gateway(), 0, Command.ReleaseGateway.UNDIVIDED));
         pool.run(SILENCE + TTL);
         assertThat(pool.row(ann)).isNull();
 
@@ -130,7 +130,8 @@ final class ClaimReclaimsTest {
         assertThat(other.offer("bob").prefix()).isEqualTo(ann.prefix());
         segment.engine.pool(POOL).raiseFloor(Integer.MAX_VALUE);
 
-        Envelope reclaim = new Envelope(segment.newId(), new ClaimCommand.Call(bng.inUse(ann)));
+        Envelope reclaim =
+                new Envelope(segment.newId(), new ClaimCommand.Call(bng.inUse(ann), ClaimCommand.Caller.PLAIN));
 
         assertThat(TestBng.refused(
                         segment.applyUnchecked(List.of(reclaim)).outcomes().get(0)))

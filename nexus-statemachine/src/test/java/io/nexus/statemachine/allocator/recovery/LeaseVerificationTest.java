@@ -38,7 +38,7 @@ final class LeaseVerificationTest {
             boolean hasResumed, int firstDelaySeconds, int conflicts) {
         segment.apply(update(1, 0));
         segment.pass(100);
-        segment.accepted(new LearningCommand.Begin(1, 7, 600_000, 0));
+        segment.accepted(new LearningCommand.Begin(1, 7, 600_000, 0, 0));
         segment.pass(10);
         if (hasResumed) {
             segment.accepted(new LearningCommand.End(1, false));
@@ -56,7 +56,7 @@ final class LeaseVerificationTest {
         segment.accepted(staticLogin(2, "S2"));
         segment.pass(40);
         segment.accepted(staticLogin(1, "S1"));
-        segment.accepted(new LearningCommand.Begin(1, 7, 600_000, 0));
+        segment.accepted(new LearningCommand.Begin(1, 7, 600_000, 0, 0));
         segment.pass(10);
 
         segment.apply(update(1, 20));
@@ -76,7 +76,16 @@ final class LeaseVerificationTest {
                         600,
                         new Attachment("b", "")),
                 new LoginAttempt(
-                        binding, Bng.named("b"), sessionId, 0, segment.newId(), 600, false, FeatureLevel.LEVEL_3));
+                        binding,
+                        Bng.named("b"),
+                        sessionId,
+                        0,
+                        segment.newId(),
+                        600,
+                        false,
+                        FeatureLevel.LEVEL_3,
+                        false,
+                        List.of()));
     }
 
     private SessionCommand.Report update(int line, int delaySeconds) {

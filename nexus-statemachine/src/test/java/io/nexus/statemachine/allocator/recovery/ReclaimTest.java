@@ -27,7 +27,7 @@ final class ReclaimTest {
         backupSeconds = segment.allocation(inUse("ann", 2, 600)).allocatedAtMillis() / 1_000;
         segment.accepted(inUse("cid", 3, 0));
         segment.pass(100);
-        segment.accepted(new LearningCommand.Begin(1, 7, 600_000, 0));
+        segment.accepted(new LearningCommand.Begin(1, 7, 600_000, 0, 0));
         segment.pass(10);
     }
 
@@ -121,6 +121,12 @@ final class ReclaimTest {
 
     private static Command.Allocate inUse(String subscriber, int host, long ttlSeconds) {
         return new Command.Allocate(
-                1, Identity.of(subscriber), new byte[0], TestSegment.address("10.0.0." + host), null, ttlSeconds);
+                1,
+                Identity.of(subscriber),
+                new byte[0],
+                TestSegment.address("10.0.0." + host),
+                null,
+                ttlSeconds,
+                Attachment.NONE);
     }
 }

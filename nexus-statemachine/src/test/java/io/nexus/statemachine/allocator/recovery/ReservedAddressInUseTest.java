@@ -125,7 +125,7 @@ final class ReservedAddressInUseTest {
     @Test
     void reservationAfterTheReleaseOfTheBng_waitsForTheSession() {
         Allocation bob = bng.allocate("bob");
-        bng.send(new Command.ReleaseGateway(POOL, "bng-1"));
+        bng.send(new Command.ReleaseGateway(POOL, "bng-1", 0, Command.ReleaseGateway.UNDIVIDED));
         pool.run(30);
         segment.accepted(Reservation.SUBSCRIBER.command());
 
@@ -139,7 +139,7 @@ final class ReservedAddressInUseTest {
         ClaimSegment old = new ClaimSegment(FeatureLevel.LEVEL_4);
         TestBng first = old.bng("bng-1");
         Allocation bob = first.allocate("bob");
-        first.send(new Command.ReleaseGateway(POOL, "bng-1"));
+        first.send(new Command.ReleaseGateway(POOL, "bng-1", 0, Command.ReleaseGateway.UNDIVIDED));
         old.run(30);
         old.segment.accepted(new StaticCommand.Add(POOL, ADDRESS, "joe", StaticOrigin.FILE));
         assertThat(old.bng("bng-2").offer("joe").prefix()).isEqualTo(ADDRESS);
@@ -229,7 +229,7 @@ final class ReservedAddressInUseTest {
 
         adopt(segment, lost.segment);
         segment.audit();
-        segment.accepted(new LearningCommand.Begin(POOL, segment.newId(), 0, 0));
+        segment.accepted(new LearningCommand.Begin(POOL, segment.newId(), 0, 0, 0));
 
         assertThat(bng.list(bob).endings()).isEmpty();
         assertThat(pool.isLeased(bob)).isTrue();

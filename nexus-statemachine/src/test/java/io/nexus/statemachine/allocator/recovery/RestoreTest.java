@@ -32,6 +32,7 @@ import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.Restoration;
 import io.nexus.statemachine.model.Restoration.Stage;
 import io.nexus.statemachine.model.StaticOrigin;
+import io.nexus.statemachine.model.Thresholds;
 import io.nexus.statemachine.rows.PoolRow;
 import io.nexus.statemachine.rows.RowKeys;
 import java.util.List;
@@ -42,7 +43,7 @@ import org.junit.jupiter.api.Test;
 /** What comes back from a backup, into a segment that knows nothing of it, and into one that went on. */
 class RestoreTest {
     private static final PoolTerms HOLDS =
-            new PoolTerms(AllocPolicy.LOWEST, HoldPolicy.STRICT, 3_600, 600, 0, 60, 0, 86_400);
+            new PoolTerms(AllocPolicy.LOWEST, HoldPolicy.STRICT, 3_600, 600, 0, 60, 0, 86_400, false, Thresholds.NONE);
 
     private final TestSegment source = new TestSegment();
     private final TestSegment target = new TestSegment();
@@ -73,7 +74,8 @@ class RestoreTest {
         target.allocation(allocate(1, "walter"));
         target.rejected(allocate(1, "anna"), Reason.SEGMENT_RECOVERING);
         target.rejected(release(1, "anna"), Reason.SEGMENT_RECOVERING);
-        target.rejected(new Command.ReleaseGateway(1, "bng"), Reason.SEGMENT_RECOVERING);
+        target.rejected(
+                new Command.ReleaseGateway(1, "bng", 0, Command.ReleaseGateway.UNDIVIDED), Reason.SEGMENT_RECOVERING);
         Backed.send(target, new RestoreRows(1, 7, 1, 2, backed.holdings(1).subList(1, 2), Stage.SERVING));
         target.accepted(release(1, "anna"));
         target.allocation(allocate(1, "newcomer"));
@@ -183,9 +185,10 @@ class RestoreTest {
     @Test
     void historyThatWasNotWhole_isNotWholeAfterwards() {
         PoolSpec before = source.engine.pool(1).entry().spec();
-        PoolTerms longer = new PoolTerms(AllocPolicy.LOWEST, HoldPolicy.STRICT, 3_600, 600, 0, 60, 0, 864_000);
-        source.accepted(
-                new Command.OpenPool(new PoolEntry(TestSegment.with(before, longer), 1, TestSegment.SEGMENT, 1)));
+        PoolTerms longer = new PoolTerms(
+                AllocPolicy.LOWEST, HoldPolicy.STRICT, 3_600, 600, 0, 60, 0, 864_000, false, Thresholds.NONE);
+        source.accepted(new Command.OpenPool(
+                new PoolEntry(TestSegment.with(before, longer), 1, TestSegment.SEGMENT, 1, false)));
         long from = source.clock - 86_400_000L;
         source.pass(10);
         assertThat(backed().into(target, 7)).isEmpty();

@@ -23,6 +23,7 @@ import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.PoolSpecBuilder;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.RecoveryRow;
 import java.util.List;
@@ -43,7 +44,7 @@ class UnsettledSegmentTest extends AdoptionFixture {
         segment.restart();
         segment.rejected(allocate(1, "newcomer"), Reason.SEGMENT_RECOVERING);
         segment.accepted(adopt(true));
-        assertThat(row()).isEqualTo(new RecoveryRow(2, true, 0, 0, 0));
+        assertThat(row()).isEqualTo(new RecoveryRow(2, true, 0, 0, 0, 0));
         segment.allocation(allocate(1, "newcomer"));
     }
 
@@ -71,7 +72,7 @@ class UnsettledSegmentTest extends AdoptionFixture {
         for (String subscriber : List.of("a", "b", "c")) {
             few.accepted(new Command.Allocate(1, Identity.of(subscriber), TestSegment.NO_MAC, null, null, 0, through));
         }
-        few.accepted(new Command.ReleaseGateway(1, "bng-1"));
+        few.accepted(new Command.ReleaseGateway(1, "bng-1", 0, Command.ReleaseGateway.UNDIVIDED));
         few.accepted(begin(true));
         for (String subscriber : List.of("a", "b", "c")) {
             few.rejected(allocate(1, subscriber), Reason.SEGMENT_RECOVERING);
@@ -139,8 +140,10 @@ class UnsettledSegmentTest extends AdoptionFixture {
         PoolEntry pool = Objects.requireNonNull(segment.engine.pool(1)).entry();
         PoolSpec spec = pool.spec();
         List<AddressRange> exclusions = List.of(AddressRange.parse("10.0.0.5").get());
-        PoolEntry without = pool.changed(new PoolSpec(
-                spec.id(), spec.space(), spec.cidr(), 32, null, exclusions, List.of(), 0, Map.of(), spec.terms()));
+        PoolEntry without = pool.changed(
+                new PoolSpecBuilder(spec.id(), spec.space(), spec.cidr(), 32, null, exclusions, List.of(), 0, Map.of())
+                        .terms(spec.terms())
+                        .build());
         segment.accepted(begin(true));
         segment.accepted(new Command.OpenPool(without));
         assertThat(segment.accepted(adopt(true, orphan(lost))).allocations())

@@ -23,6 +23,7 @@ import io.nexus.statemachine.model.Orphan;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.model.Thresholds;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,7 +80,17 @@ final class AddressSelectorTest {
                         POOL,
                         TestSegment.with(
                                 TestSegment.spec("10.0.0.0/30", 32, 0),
-                                new PoolTerms(AllocPolicy.LOWEST, policy, 60, 10, 600, 30, 0, 86_400)));
+                                new PoolTerms(
+                                        AllocPolicy.LOWEST,
+                                        policy,
+                                        60,
+                                        10,
+                                        600,
+                                        30,
+                                        0,
+                                        86_400,
+                                        false,
+                                        Thresholds.NONE)));
         Allocation ann = full.allocation(TestSegment.allocate(POOL, "ann"));
         full.accepted(TestSegment.release(POOL, "ann"));
 

@@ -21,7 +21,9 @@ import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.PoolOptions;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.model.Thresholds;
 import io.nexus.statemachine.model.UnitRange;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,7 +34,8 @@ final class BlockHoldTest {
     private final TestSegment segment = new TestSegment();
 
     private void open(HoldPolicy holds, long quarantineSeconds) {
-        PoolTerms terms = new PoolTerms(AllocPolicy.LOWEST, holds, 3_600, quarantineSeconds, 0, 60, 0, 0);
+        PoolTerms terms =
+                new PoolTerms(AllocPolicy.LOWEST, holds, 3_600, quarantineSeconds, 0, 60, 0, 0, false, Thresholds.NONE);
         segment.with(
                 1,
                 TestSegment.with(TestSegment.spec("10.0.0.0/28", 32, 0), terms)
@@ -50,7 +53,8 @@ final class BlockHoldTest {
         return new SessionCommand.Login(
                 new Command.Allocate(
                         1, Identity.of(subscriber), TestSegment.NO_MAC, null, null, 600, new Attachment(gateway, "")),
-                new LoginAttempt(binding, Bng.named(gateway), "i", 1, 1, 600, false, FeatureLevel.LEVEL_3));
+                new LoginAttempt(
+                        binding, Bng.named(gateway), "i", 1, 1, 600, false, FeatureLevel.LEVEL_3, false, List.of()));
     }
 
     private long login(String subscriber, String gateway) {
@@ -98,7 +102,7 @@ final class BlockHoldTest {
         Bng bng = Bng.named("b");
         segment.accepted(radiusLogin("ann", "b"));
         segment.pass(300);
-        segment.apply(new SessionCommand.EndBngSessions(1, bng, false, segment.clock, 0, segment.clock));
+        segment.apply(new SessionCommand.EndBngSessions(1, bng, false, segment.clock, 0, segment.clock, false));
         segment.pass(10);
         logout("s1");
         assertThat(segment.engine.pool(1).holds().suspects().toArray()).containsExactly(15);
@@ -120,7 +124,7 @@ final class BlockHoldTest {
     void failover_bindsAtMostTheFirstBlockOfTheStandby() {
         open(HoldPolicy.SOFT, 0);
         IntStream.range(0, 6).forEach(i -> login("s" + i, "a"));
-        segment.accepted(new Command.ReleaseGateway(1, "a"));
+        segment.accepted(new Command.ReleaseGateway(1, "a", 0, Command.ReleaseGateway.UNDIVIDED));
 
         assertThat(IntStream.range(0, 6).mapToLong(i -> login("s" + i, "b"))).containsExactly(8L, 9L, 10L, 11L, 4L, 5L);
         assertThat(login("jane", "b")).isEqualTo(12);
@@ -154,7 +158,7 @@ final class BlockHoldTest {
     }
 
     private void loseWrites() {
-        segment.accepted(new LearningCommand.Begin(1, 1, 0, 0));
+        segment.accepted(new LearningCommand.Begin(1, 1, 0, 0, 0));
         segment.accepted(new LearningCommand.End(1, false));
         segment.pass(10);
     }

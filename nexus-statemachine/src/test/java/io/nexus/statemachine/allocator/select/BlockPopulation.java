@@ -23,6 +23,7 @@ import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SessionReport;
+import io.nexus.statemachine.model.Thresholds;
 import io.nexus.statemachine.rows.BlockSummaryRow;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -64,8 +65,17 @@ final class BlockPopulation {
         this.random = new SplittableRandom(seed);
         this.featureLevel = featureLevel;
         // These are the default terms without the history, which only costs memory here.
-        PoolTerms terms =
-                new PoolTerms(AllocPolicy.ROTATE, HoldPolicy.SOFT, PoolTerms.DEFAULT.holdSeconds(), 0, 0, 60, 0, 0);
+        PoolTerms terms = new PoolTerms(
+                AllocPolicy.ROTATE,
+                HoldPolicy.SOFT,
+                PoolTerms.DEFAULT.holdSeconds(),
+                0,
+                0,
+                60,
+                0,
+                0,
+                false,
+                Thresholds.NONE);
         segment.with(
                 1,
                 TestSegment.with(TestSegment.spec("10.0.0.0/" + poolLength, 32, 0), terms)
@@ -130,7 +140,7 @@ final class BlockPopulation {
     private void failOver() {
         failed = random.nextInt(BNGS);
         standby = (failed + random.nextInt(1, BNGS)) % BNGS;
-        submit(new Command.ReleaseGateway(1, "bng-" + failed));
+        submit(new Command.ReleaseGateway(1, "bng-" + failed, 0, Command.ReleaseGateway.UNDIVIDED));
         pass(30);
         subscribers.stream().filter(subscriber -> subscriber.home == failed).forEach(this::connect);
     }
@@ -168,7 +178,16 @@ final class BlockPopulation {
                 submit(new SessionCommand.Login(
                         allocate,
                         new LoginAttempt(
-                                binding, Bng.named(gateway), "i" + id, id, id, LEASE_SECONDS, false, featureLevel)));
+                                binding,
+                                Bng.named(gateway),
+                                "i" + id,
+                                id,
+                                id,
+                                LEASE_SECONDS,
+                                false,
+                                featureLevel,
+                                false,
+                                List.of())));
                 addresses.remove(subscriber.identity);
                 stops.put(
                         subscriber.identity,
@@ -198,7 +217,7 @@ final class BlockPopulation {
         Prefix address = addresses.remove(subscriber.identity);
         submit(
                 stop == null
-                        ? new Command.Release(1, subscriber.identity, null)
+                        ? new Command.Release(1, subscriber.identity, null, 0, "")
                         : new SessionCommand.Report(1, stop, List.of(address), -1, false, false, LEASE_SECONDS));
     }
 

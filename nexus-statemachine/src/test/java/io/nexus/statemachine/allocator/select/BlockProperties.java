@@ -36,6 +36,7 @@ import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Restoration;
+import io.nexus.statemachine.model.Thresholds;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.BlockRow;
 import io.nexus.statemachine.rows.BlockSummaryRow;
@@ -93,7 +94,9 @@ final class BlockProperties {
                 0,
                 60,
                 0,
-                0);
+                0,
+                false,
+                Thresholds.NONE);
         PoolSpec spec = TestSegment.with(TestSegment.spec("10.0.0.64/26", 32, 0), terms);
         if (seed % 3 == 0) {
             spec = spec.withRange(
@@ -121,7 +124,7 @@ final class BlockProperties {
 
     /** A pool with lost writes orders its holds by their count per BNG, which a restart has to reproduce. */
     private void checkReplicasAgreeAfterLostWrites() {
-        apply(List.of(new LearningCommand.Begin(1, 1, 0, 0)));
+        apply(List.of(new LearningCommand.Begin(1, 1, 0, 0, 0)));
         for (int number = 0; number < 20; number++) {
             leader.pass(10);
             follower.restart();
@@ -161,13 +164,13 @@ final class BlockProperties {
         Attachment at = new Attachment(anyGateway(), "");
         long ttl = 300L + random.nextInt(3_000);
         return switch (random.nextInt(40)) {
-            case 0 -> new Command.ReleaseGateway(1, "b");
+            case 0 -> new Command.ReleaseGateway(1, "b", 0, Command.ReleaseGateway.UNDIVIDED);
             case 1 -> new Command.Reserve(1, anyAddress(), Claimant.subscriber(holder.subscriber()));
             case 2 -> new Command.Unreserve(1, anyAddress());
             case 3, 4 -> new Command.Allocate(1, holder, NO_MAC, anyAddress(), null, ttl, at);
             case 5, 6, 7 -> new Command.Offer(1, holder, NO_MAC, null, 60, at);
             case 8, 9, 10, 11 -> new Command.Renew(1, holder, ttl, 0, at);
-            case 12, 13, 14, 15, 16, 17, 18, 19, 20, 21 -> new Command.Release(1, holder, null);
+            case 12, 13, 14, 15, 16, 17, 18, 19, 20, 21 -> new Command.Release(1, holder, null, 0, "");
             default -> new Command.Allocate(1, holder, NO_MAC, null, null, ttl, at);
         };
     }
@@ -186,7 +189,7 @@ final class BlockProperties {
             case 4 -> backUpOrRestore(number);
             case 5, 6 -> List.of(new BlockCommand.ReleaseBlocks(1, null, anyGateway()));
             case 7, 8 -> List.of(new BlockCommand.ReleaseBlocks(1, block, ""));
-            default -> List.of(new BlockCommand.BindBlock(1, block, anyGateway()));
+            default -> List.of(new BlockCommand.BindBlock(1, block, anyGateway(), false));
         };
     }
 

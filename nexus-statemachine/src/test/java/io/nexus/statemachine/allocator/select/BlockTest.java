@@ -28,6 +28,7 @@ import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.Restoration;
+import io.nexus.statemachine.model.Thresholds;
 import io.nexus.statemachine.rows.BlockRow;
 import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.RowKeys;
@@ -50,7 +51,7 @@ final class BlockTest {
     }
 
     private static PoolTerms terms(AllocPolicy policy, HoldPolicy holdPolicy, long holdSeconds) {
-        return new PoolTerms(policy, holdPolicy, holdSeconds, 0, 0, 60, 0, 86_400);
+        return new PoolTerms(policy, holdPolicy, holdSeconds, 0, 0, 60, 0, 86_400, false, Thresholds.NONE);
     }
 
     /** Opens pool 1 with four blocks of four addresses. */
@@ -147,7 +148,7 @@ final class BlockTest {
 
     @Test
     void quarantinedAddress_isNotRenumbered_soThatThePoolServesEverySubscriber() {
-        open(new PoolTerms(AllocPolicy.LOWEST, HoldPolicy.SOFT, 600, 60, 0, 60, 0, 86_400));
+        open(new PoolTerms(AllocPolicy.LOWEST, HoldPolicy.SOFT, 600, 60, 0, 60, 0, 86_400, false, Thresholds.NONE));
         login("jane", "a");
         logout("jane");
 
@@ -157,7 +158,7 @@ final class BlockTest {
 
     @Test
     void returningAfterTheQuarantine_renumbers_andFreesThePreviousAddress() {
-        open(new PoolTerms(AllocPolicy.LOWEST, HoldPolicy.SOFT, 600, 60, 0, 60, 0, 86_400));
+        open(new PoolTerms(AllocPolicy.LOWEST, HoldPolicy.SOFT, 600, 60, 0, 60, 0, 86_400, false, Thresholds.NONE));
         login("jane", "a");
         logout("jane");
         segment.pass(60);
@@ -182,17 +183,17 @@ final class BlockTest {
     void releasedBlock_keepsItsLeases_andRestsForAnHour() {
         open();
         login("jane", "a");
-        segment.rejected(new BindBlock(1, prefix("10.0.0.0/30"), "b"), Reason.ADDRESS_TAKEN);
+        segment.rejected(new BindBlock(1, prefix("10.0.0.0/30"), "b", false), Reason.ADDRESS_TAKEN);
         assertThat(segment.accepted(new ReleaseBlocks(1, null, "a")).count()).isEqualTo(1);
         assertThat(summary()).isEqualTo(new BlockSummaryRow(0, 0, 1));
 
         segment.pass(HOUR - 1);
         segment.restart();
-        assertThat(segment.rejected(new BindBlock(1, prefix("10.0.0.0/30"), "b"), Reason.ADDRESS_TAKEN)
+        assertThat(segment.rejected(new BindBlock(1, prefix("10.0.0.0/30"), "b", false), Reason.ADDRESS_TAKEN)
                         .detail())
                 .endsWith("Try again in 1 min.");
         segment.pass(1);
-        segment.accepted(new BindBlock(1, prefix("10.0.0.0/30"), "b"));
+        segment.accepted(new BindBlock(1, prefix("10.0.0.0/30"), "b", false));
         assertThat(blocks()).containsExactly("10.0.0.0/30 b 0 1");
     }
 
@@ -200,7 +201,7 @@ final class BlockTest {
     void bngRelease_keepsTheBlocksBound() {
         open();
         login("jane", "a");
-        segment.accepted(new Command.ReleaseGateway(1, "a"));
+        segment.accepted(new Command.ReleaseGateway(1, "a", 0, Command.ReleaseGateway.UNDIVIDED));
 
         assertThat(blocks()).containsExactly("10.0.0.0/30 a 0 0");
     }
@@ -210,7 +211,7 @@ final class BlockTest {
         segment.with(1, spec("10.0.0.0/17", 32, 30, TestSegment.FORGETFUL));
         BlockLayout layout = BlockLayout.of(segment.engine.pool(1).entry().spec());
         segment.applyAll(IntStream.rangeClosed(0, ReleaseBlocks.BLOCKS_MAX)
-                .mapToObj(i -> new BindBlock(1, layout.prefix(layout.blockAt(i)), "a"))
+                .mapToObj(i -> new BindBlock(1, layout.prefix(layout.blockAt(i)), "a", false))
                 .toArray(Command[]::new));
 
         assertThat(segment.accepted(new ReleaseBlocks(1, null, "a")).count()).isEqualTo(ReleaseBlocks.BLOCKS_MAX);
@@ -222,7 +223,7 @@ final class BlockTest {
     void badBinding_isRejected(String block, String gateway) {
         open();
 
-        segment.rejected(new BindBlock(1, prefix(block), gateway), Reason.INVALID_FIELD);
+        segment.rejected(new BindBlock(1, prefix(block), gateway, false), Reason.INVALID_FIELD);
     }
 
     @Test
@@ -245,7 +246,7 @@ final class BlockTest {
     void shrink_waitsOnlyForTheBlocksThatItRemoves() {
         PoolEntry entry = open();
         login("jane", "a");
-        segment.accepted(new BindBlock(1, prefix("10.0.0.8/30"), "b"));
+        segment.accepted(new BindBlock(1, prefix("10.0.0.8/30"), "b", false));
         ShrinkPool shrink = new ShrinkPool(
                 1,
                 update(entry, entry.spec().shrinkingTo(prefix("10.0.0.0/29"))).revision());

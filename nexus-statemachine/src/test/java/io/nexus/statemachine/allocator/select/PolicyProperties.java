@@ -20,6 +20,7 @@ import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.Seeded;
+import io.nexus.statemachine.model.Thresholds;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -35,7 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Which address is next, from /30 to 2^32 units, at the edges of words (64) and containers (65,536). */
 class PolicyProperties {
     private static PoolSpec pool(String cidr, int unitLength, AllocPolicy policy) {
-        PoolTerms terms = new PoolTerms(policy, HoldPolicy.SOFT, 0, 0, 0, 60, 0, 86_400);
+        PoolTerms terms = new PoolTerms(policy, HoldPolicy.SOFT, 0, 0, 0, 60, 0, 86_400, false, Thresholds.NONE);
         return TestSegment.with(spec(cidr, unitLength, 0), terms);
     }
 
@@ -150,10 +151,11 @@ class PolicyProperties {
 
     @Test
     void lru_givesWhatWasDeclined_afterWhatWasNeverUsed() {
-        PoolTerms terms = new PoolTerms(AllocPolicy.LRU, HoldPolicy.SOFT, 0, 0, 60, 30, 0, 86_400);
+        PoolTerms terms =
+                new PoolTerms(AllocPolicy.LRU, HoldPolicy.SOFT, 0, 0, 60, 30, 0, 86_400, false, Thresholds.NONE);
         TestSegment segment = new TestSegment().with(1, TestSegment.with(spec("10.0.0.0/29", 32, 0), terms));
         Prefix bad = segment.allocation(allocate(1, "a")).prefix();
-        segment.accepted(new Command.Decline(1, Identity.of("a"), null));
+        segment.accepted(new Command.Decline(1, Identity.of("a"), null, 0, ""));
         segment.pass(90);
         segment.expireDue();
         assertThat(segment.engine.due(segment.clock, 10)).isEmpty();

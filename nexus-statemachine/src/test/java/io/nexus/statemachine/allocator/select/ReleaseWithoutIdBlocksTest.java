@@ -17,6 +17,7 @@ import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolOptions;
 import io.nexus.statemachine.model.PoolTerms;
+import io.nexus.statemachine.model.Thresholds;
 import io.nexus.statemachine.rows.BlockSummaryRow;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -76,7 +77,8 @@ final class ReleaseWithoutIdBlocksTest {
             caller = ClaimCommand.Caller.of(0, false, featureLevel);
             releaser = featureLevel == FeatureLevel.LEVEL_4 ? caller : ClaimCommand.Caller.withBngRole(0);
             // An address stays suspect at least until its hold ends, so the hold is no longer than the lease.
-            PoolTerms terms = new PoolTerms(AllocPolicy.ROTATE, HoldPolicy.SOFT, ttlSeconds, 0, 0, 60, 0, 0);
+            PoolTerms terms = new PoolTerms(
+                    AllocPolicy.ROTATE, HoldPolicy.SOFT, ttlSeconds, 0, 0, 60, 0, 0, false, Thresholds.NONE);
             segment.with(
                     1,
                     TestSegment.with(TestSegment.spec("10.0.0.0/22", 32, ttlSeconds), terms)
@@ -121,7 +123,8 @@ final class ReleaseWithoutIdBlocksTest {
 
         private Command release(Allocation lease) {
             return new ClaimCommand.Call(
-                    new Command.Release(1, lease.holder(), null, statesGeneration ? lease.generation() : 0), releaser);
+                    new Command.Release(1, lease.holder(), null, statesGeneration ? lease.generation() : 0, ""),
+                    releaser);
         }
 
         /** A check of all rows after each batch would be too slow. */

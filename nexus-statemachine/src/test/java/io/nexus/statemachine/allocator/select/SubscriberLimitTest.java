@@ -8,10 +8,12 @@ import io.nexus.statemachine.allocator.TestSegment;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome.Accepted;
 import io.nexus.statemachine.model.AllocPolicy;
+import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.model.Thresholds;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +23,8 @@ class SubscriberLimitTest {
 
     @BeforeEach
     void poolWithTwoForEach() {
-        PoolTerms terms = new PoolTerms(AllocPolicy.ROTATE, HoldPolicy.SOFT, 3_600, 0, 0, 30, 2, 86_400);
+        PoolTerms terms =
+                new PoolTerms(AllocPolicy.ROTATE, HoldPolicy.SOFT, 3_600, 0, 0, 30, 2, 86_400, false, Thresholds.NONE);
         segment.with(1, TestSegment.with(spec("10.0.0.0/29", 32, 0), terms));
     }
 
@@ -33,7 +36,7 @@ class SubscriberLimitTest {
         }
         segment.rejected(ofIaid(3), Reason.SUBSCRIBER_LIMIT);
         segment.accepted(allocate(1, "other"));
-        segment.accepted(new Command.Release(1, new Identity("a", new byte[] {1}, 1), null));
+        segment.accepted(new Command.Release(1, new Identity("a", new byte[] {1}, 1), null, 0, ""));
         segment.accepted(ofIaid(3));
         segment.rejected(ofIaid(1), Reason.SUBSCRIBER_LIMIT);
     }
@@ -47,6 +50,6 @@ class SubscriberLimitTest {
 
     private static Command.Allocate ofIaid(int iaid) {
         Identity owner = new Identity("a", new byte[] {1}, iaid);
-        return new Command.Allocate(1, owner, TestSegment.NO_MAC, null, null, 0);
+        return new Command.Allocate(1, owner, TestSegment.NO_MAC, null, null, 0, Attachment.NONE);
     }
 }

@@ -97,7 +97,7 @@ final class ClockStepsTest {
         segment = new TestSegment().with(1, "10.0.0.0/30", 32);
         segment.accepted(new ExpiryCommand.SetLimits(ExpiryLimits.DEFAULT.at(4, false)));
         Prefix address = segment.allocation(dial("anna", "bng-1")).prefix();
-        segment.accepted(new Command.Decline(1, Identity.of("anna"), address));
+        segment.accepted(new Command.Decline(1, Identity.of("anna"), address, 0, ""));
         step(30 * 86_400);
         assertThat(segment.apply(TestSegment.exactly(1, "newcomer", address))).isInstanceOf(Outcome.Rejected.class);
         assertThat(secondsUntilNewcomerIsServed(60)).isBetween(86_400, 86_460);

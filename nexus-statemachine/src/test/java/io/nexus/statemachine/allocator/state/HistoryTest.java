@@ -16,6 +16,7 @@ import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolTerms;
+import io.nexus.statemachine.model.Thresholds;
 import io.nexus.statemachine.rows.HistoryRow;
 import io.nexus.statemachine.rows.RowKeys;
 import java.util.ArrayList;
@@ -33,7 +34,8 @@ class HistoryTest {
     }
 
     private void pool(String cidr, long historySeconds) {
-        PoolTerms terms = new PoolTerms(AllocPolicy.LOWEST, HoldPolicy.SOFT, 0, 0, 60, 30, 0, historySeconds);
+        PoolTerms terms = new PoolTerms(
+                AllocPolicy.LOWEST, HoldPolicy.SOFT, 0, 0, 60, 30, 0, historySeconds, false, Thresholds.NONE);
         segment.with(1, TestSegment.with(spec(cidr, 32, 0), terms));
     }
 
@@ -64,7 +66,7 @@ class HistoryTest {
         segment.expireDue();
         segment.accepted(allocate(1, "d"));
         segment.pass(1);
-        segment.accepted(new Command.Decline(1, Identity.of("d"), null));
+        segment.accepted(new Command.Decline(1, Identity.of("d"), null, 0, ""));
         assertThat(history(2))
                 .containsExactly(
                         "a 0-10 " + EndReason.RELEASED,

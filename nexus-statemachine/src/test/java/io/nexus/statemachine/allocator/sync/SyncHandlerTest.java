@@ -160,7 +160,7 @@ final class SyncHandlerTest {
         TestBng other = pool.bng("bng-2");
         other.list();
         other.allocate("bob");
-        segment.accepted(new LearningCommand.Begin(POOL, 1, 0, 0));
+        segment.accepted(new LearningCommand.Begin(POOL, 1, 0, 0, 0));
         pool.run(60, bng, other);
 
         segment.accepted(new SyncCommand.Waive(POOL, bng.gateway()));
@@ -173,7 +173,7 @@ final class SyncHandlerTest {
     /** The node that took the table did not know the pool yet. */
     @Test
     void learningPoolThatACompleteTableHasLeftOut_asksForAnother() {
-        segment.accepted(new LearningCommand.Begin(POOL, 1, 60_000, 0));
+        segment.accepted(new LearningCommand.Begin(POOL, 1, 60_000, 0, 0));
         segment.pass(1);
         TableToken token = callWithoutPools(null).token();
         assertThat(callWithoutPools(bng.page(token, List.of(), List.of())).wantsTable())

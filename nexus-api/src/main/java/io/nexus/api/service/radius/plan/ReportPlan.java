@@ -121,7 +121,7 @@ public final class ReportPlan {
         return lease.usage().sessions().stream()
                 .filter(session -> session.isReporting() && !session.isDisplaced() && matcher.isSameSession(session))
                 .findFirst()
-                .map(session -> new LeaseMatch(holder, binding, session.login(), false, true));
+                .map(session -> new LeaseMatch(holder, binding, session.login(), false, true, false));
     }
 
     // Round 2: the pools that the replica shows; see also ReplicaSearch

@@ -6,7 +6,7 @@ import io.nexus.api.local.LocalCluster;
 import io.nexus.api.metrics.PrometheusText;
 import io.nexus.api.peer.v1.NodeCounters;
 import io.nexus.api.service.Idempotency;
-import io.nexus.api.service.Requests;
+import io.nexus.api.service.NewPools;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.PoolEntry;
@@ -25,8 +25,7 @@ final class TwoAllocatorsTest {
         try (LocalCluster cluster = new LocalCluster()) {
             cluster.pools
                     .create(
-                            new Requests.NewPool(
-                                    "homes", "10.0.0.0/24", 0, "", List.of(), List.of(), "", 180, Map.of()),
+                            NewPools.of("homes", "10.0.0.0/24", 0, "", List.of(), List.of(), "", 180, Map.of()),
                             "",
                             Idempotency.NONE,
                             LocalCluster.deadline())

@@ -9,6 +9,7 @@ import io.nexus.cli.transfer.ImportRow;
 import io.nexus.cli.transfer.validation.ImportFile;
 import java.io.IOException;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,7 +54,7 @@ final class AccountingDatesTest {
                 .setDefaultTtlSeconds(3_600)
                 .build();
         return ImportFiles.read(
-                new ImportFile.Settings(Map.of(), "", true, false, ZoneOffset.UTC, order, ""),
+                new ImportFile.Settings(Map.of(), "", true, false, ZoneOffset.UTC, order, "", List.of(), false),
                 Map.of("homes", pool),
                 HEADER + rows);
     }

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks the allocations and warnings that result from radreply, the users file and radacct. */
 final class FixedAddressesAndSessionsTest {
     private static final ImportFile.Settings SETTINGS =
-            new ImportFile.Settings(Map.of(), "", false, false, ZoneOffset.UTC, null, "");
+            new ImportFile.Settings(Map.of(), "", false, false, ZoneOffset.UTC, null, "", List.of(), false);
     private static final Map<String, PoolSpec> POOLS = Map.of(
             "v4", PoolSpec.newBuilder().setId("v4").setCidr("10.7.0.0/24").build(),
             "pd",
