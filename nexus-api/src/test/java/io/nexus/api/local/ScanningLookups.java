@@ -107,7 +107,7 @@ public final class ScanningLookups implements Lookups {
 
     private Stream<Allocation> of(String subscriber, CallContext context) {
         return all(context).stream()
-                .filter(allocation -> allocation.owner().subscriber().equals(subscriber));
+                .filter(allocation -> allocation.holder().subscriber().equals(subscriber));
     }
 
     private PoolDirectory directory(CallContext context) {

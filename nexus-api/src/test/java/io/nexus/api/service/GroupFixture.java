@@ -125,7 +125,7 @@ public final class GroupFixture {
     }
 
     private static String name(Allocation allocation) {
-        return allocation.owner().subscriber() + " " + allocation.prefix() + " " + allocation.causalLength();
+        return allocation.holder().subscriber() + " " + allocation.prefix() + " " + allocation.generation();
     }
 
     /** The directory hears of steps so many later. */

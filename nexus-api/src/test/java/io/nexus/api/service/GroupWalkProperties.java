@@ -139,9 +139,9 @@ final class GroupWalkProperties {
         Map<String, Allocation> confirmed = new HashMap<>();
         for (Allocation allocation : allocated) {
             if (!allocation.stage().isOffer()) {
-                Allocation other = confirmed.put(allocation.owner().subscriber(), allocation);
+                Allocation other = confirmed.put(allocation.holder().subscriber(), allocation);
                 assertThat(other)
-                        .as("%s has %s too", allocation.owner().subscriber(), allocation.prefix())
+                        .as("%s has %s too", allocation.holder().subscriber(), allocation.prefix())
                         .isNull();
             }
         }
@@ -153,7 +153,7 @@ final class GroupWalkProperties {
         Map<String, Allocation> before = new HashMap<>();
         nexus.allocated().stream()
                 .filter(allocation -> !allocation.stage().isOffer())
-                .forEach(allocation -> before.put(allocation.owner().subscriber(), allocation));
+                .forEach(allocation -> before.put(allocation.holder().subscriber(), allocation));
         for (int i = 0; i < SUBSCRIBERS; i++) {
             String subscriber = "s" + i;
             Granted granted = quietly(

@@ -65,7 +65,7 @@ enum LifeFlaw {
     private static void makeRoom(CommandRouter log, int segment, byte[] key, NodeStore authority) {
         byte[] there = authority.segment(segment).get(key);
         if (there != null && UnitRow.decode(there) instanceof AllocationRow row) {
-            Identity owner = row.owner();
+            Identity owner = row.holder();
             log.submit(
                     segment,
                     ~row.commandId(),

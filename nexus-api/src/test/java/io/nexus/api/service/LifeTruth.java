@@ -27,11 +27,11 @@ final class LifeTruth {
     record Has(String subscriber, String pool, int instance, Prefix prefix, int generation) {
         static Has of(Allocation allocation) {
             return new Has(
-                    allocation.owner().subscriber(),
+                    allocation.holder().subscriber(),
                     allocation.poolId(),
                     allocation.instance(),
                     allocation.prefix(),
-                    allocation.causalLength());
+                    allocation.generation());
         }
     }
 

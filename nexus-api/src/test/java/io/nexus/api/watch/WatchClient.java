@@ -172,7 +172,7 @@ final class WatchClient {
     static String text(Watched value) {
         if (value instanceof Watched.Allocated held) {
             Allocation allocation = held.view().allocation();
-            return owner(held) + allocation.causalLength() + "/" + allocation.expiresAtMillis();
+            return owner(held) + allocation.generation() + "/" + allocation.expiresAtMillis();
         } else if (value instanceof Watched.PoolConfig configured) {
             return "instance " + configured.pool().instance();
         } else if (value instanceof Watched.BoundBlock block) {
@@ -182,7 +182,7 @@ final class WatchClient {
     }
 
     private static String owner(Watched.Allocated held) {
-        return held.view().allocation().owner().subscriber() + "/";
+        return held.view().allocation().holder().subscriber() + "/";
     }
 
     /** What an earlier call still says is not heard. */

@@ -43,18 +43,13 @@ public sealed interface BindingCommand extends Command.Extension {
             GroupView group,
             int target,
             boolean isOffer,
-            Identity owner,
+            Identity holder,
             byte[] mac,
             @Nullable Prefix requested,
             @Nullable AllocType type,
             long ttlSeconds,
             Attachment attachment)
-            implements BindingCommand {
-        /** Returns the same as {@link #owner()}. */
-        public Identity holder() {
-            return owner;
-        }
-    }
+            implements BindingCommand {}
 
     /**
      * Makes an allocation in another segment the subscriber's binding, if the current claim is the expected one, and
@@ -66,15 +61,10 @@ public sealed interface BindingCommand extends Command.Extension {
      */
     record ClaimBinding(
             GroupView group,
-            Identity owner,
+            Identity holder,
             @Nullable Holding expected,
             @Nullable Allocation next,
-            boolean remembers) implements BindingCommand {
-        /** Returns the same as {@link #owner()}. */
-        public Identity holder() {
-            return owner;
-        }
-    }
+            boolean remembers) implements BindingCommand {}
 
     /** Identifies one allocation permanently, because an address never has the same generation twice. */
     record Holding(int instance, Prefix prefix, int generation) {
@@ -100,33 +90,18 @@ public sealed interface BindingCommand extends Command.Extension {
             boolean mayReturn,
             long returnId,
             boolean isOffer,
-            Identity owner,
+            Identity holder,
             byte[] mac,
             @Nullable AllocType type,
             long ttlSeconds,
             Attachment attachment)
-            implements BindingCommand {
-        /** Returns the same as {@link #owner()}. */
-        public Identity holder() {
-            return owner;
-        }
-    }
+            implements BindingCommand {}
 
     /**
      * Withdraws an offer that did not become a binding. A confirmed allocation stays. The pool's segment applies it.
      */
-    record WithdrawOffer(int instance, Identity owner, int generation) implements BindingCommand {
-        /** Returns the same as {@link #owner()}. */
-        public Identity holder() {
-            return owner;
-        }
-    }
+    record WithdrawOffer(int instance, Identity holder, int generation) implements BindingCommand {}
 
     /** Deletes the expected claim after its allocation or its pool group has ended. The home segment applies it. */
-    record ForgetClaim(int group, Identity owner, Holding expected) implements BindingCommand {
-        /** Returns the same as {@link #owner()}. */
-        public Identity holder() {
-            return owner;
-        }
-    }
+    record ForgetClaim(int group, Identity holder, Holding expected) implements BindingCommand {}
 }

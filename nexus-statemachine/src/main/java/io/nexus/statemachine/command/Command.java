@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@code instance} identifies a pool. A pool that reuses a deleted pool's id gets a new instance.
- *   <li>{@code owner}, or {@code holder()}, is the identity of the subscriber that holds or requests an address.
+ *   <li>{@code holder} is the identity of the subscriber that holds or requests an address.
  *   <li>The catalogue, in the meta group, defines the pools. Each pool belongs to one segment, whose log allocates from it.
  *   <li>A unit is the index of an address or prefix in its pool.
  *   <li>{@code generation}, or causal length, distinguishes successive allocations of one address.
@@ -69,19 +69,13 @@ public sealed interface Command {
     @SuppressWarnings("ArrayRecordComponent")
     record Allocate(
             int instance,
-            Identity owner,
+            Identity holder,
             byte[] mac,
             @Nullable Prefix requested,
             @Nullable AllocType type,
             long ttlSeconds,
             Attachment attachment)
-            implements Command {
-
-        /** Returns the same as {@link #owner()}. */
-        public Identity holder() {
-            return owner;
-        }
-    }
+            implements Command {}
 
     /**
      * A dry run of an allocation. It changes nothing and returns {@link Outcome.Predicted} or the rejection.
@@ -100,17 +94,12 @@ public sealed interface Command {
     @SuppressWarnings("ArrayRecordComponent")
     record Offer(
             int instance,
-            Identity owner,
+            Identity holder,
             byte[] mac,
             @Nullable Prefix requested,
             long ttlSeconds,
             Attachment attachment)
-            implements Command {
-        /** Returns the same as {@link #owner()}. */
-        public Identity holder() {
-            return owner;
-        }
-    }
+            implements Command {}
 
     /**
      * Turns an offer into an allocation, or extends an allocation that is already confirmed.
@@ -122,18 +111,12 @@ public sealed interface Command {
      */
     record Confirm(
             int instance,
-            Identity owner,
+            Identity holder,
             @Nullable Prefix prefix,
             @Nullable AllocType type,
             long ttlSeconds,
             Attachment attachment)
-            implements Command {
-
-        /** Returns the same as {@link #owner()}. */
-        public Identity holder() {
-            return owner;
-        }
-    }
+            implements Command {}
 
     /**
      * Ends an allocation whose holder found the address in use, and quarantines the address for the pool's decline
@@ -143,14 +126,8 @@ public sealed interface Command {
      * @param generation as in {@link Release}
      * @param gateway as in {@link Release}
      */
-    record Decline(int instance, Identity owner, @Nullable Prefix prefix, int generation, String gateway)
-            implements Command {
-
-        /** Returns the same as {@link #owner()}. */
-        public Identity holder() {
-            return owner;
-        }
-    }
+    record Decline(int instance, Identity holder, @Nullable Prefix prefix, int generation, String gateway)
+            implements Command {}
 
     /**
      * Extends the subscriber's lease. It never shortens a lease.
@@ -159,14 +136,8 @@ public sealed interface Command {
      * @param generation the expected generation; 0 for any
      * @param attachment the new attachment; {@link Attachment#NONE} keeps the current one
      */
-    record Renew(int instance, Identity owner, long ttlSeconds, int generation, Attachment attachment)
-            implements Command {
-
-        /** Returns the same as {@link #owner()}. */
-        public Identity holder() {
-            return owner;
-        }
-    }
+    record Renew(int instance, Identity holder, long ttlSeconds, int generation, Attachment attachment)
+            implements Command {}
 
     /**
      * Releases the subscriber's allocation in the pool.
@@ -176,14 +147,8 @@ public sealed interface Command {
      * @param gateway the expected BNG; empty for any. It protects an allocation that has moved to another BNG, which
      *     does not change its generation.
      */
-    record Release(int instance, Identity owner, @Nullable Prefix prefix, int generation, String gateway)
-            implements Command {
-
-        /** Returns the same as {@link #owner()}. */
-        public Identity holder() {
-            return owner;
-        }
-    }
+    record Release(int instance, Identity holder, @Nullable Prefix prefix, int generation, String gateway)
+            implements Command {}
 
     /**
      * Releases all allocations and offers of one BNG in the pool, because a BNG that restarts has lost its sessions.

@@ -5,12 +5,12 @@ package io.nexus.statemachine.model;
  *
  * @param instance the pool instance
  * @param unit the index of the prefix in the pool, 0 to 2^32-1
- * @param owner the holder of the address
+ * @param holder the holder of the address
  * @param mac six octets, or empty
  * @param allocatedAtMillis the time of the allocation
  * @param renewedAtMillis the time of the last renewal; equal to {@code allocatedAtMillis} before the first one
  * @param expiresAtMillis the deadline of the lease or offer; 0 for a permanent allocation, or while its BNG synchronizes
- * @param causalLength the allocation generation, an odd number that distinguishes successive allocations of the address
+ * @param generation the allocation generation, an odd number that distinguishes successive allocations of the address
  * @param incarnation the segment's incarnation at the last change
  * @param seq the sequence number of the change set that last changed the allocation
  * @param commandId the id of the command that created the allocation
@@ -22,26 +22,15 @@ public record Allocation(
         int instance,
         long unit,
         Prefix prefix,
-        Identity owner,
+        Identity holder,
         byte[] mac,
         AllocType type,
         long allocatedAtMillis,
         long renewedAtMillis,
         long expiresAtMillis,
-        int causalLength,
+        int generation,
         int incarnation,
         long seq,
         long commandId,
         Stage stage,
-        Attachment attachment) {
-
-    /** Returns the same as {@link #owner()}. */
-    public Identity holder() {
-        return owner;
-    }
-
-    /** Returns the same as {@link #causalLength()}. */
-    public int generation() {
-        return causalLength;
-    }
-}
+        Attachment attachment) {}

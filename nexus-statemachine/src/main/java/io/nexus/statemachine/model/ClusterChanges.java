@@ -33,11 +33,6 @@ public record ClusterChanges(
         return standings.getOrDefault(nodeId, MembershipState.ACTIVE);
     }
 
-    /** Returns the same as {@link #membershipState(String)}. */
-    public MembershipState standing(String nodeId) {
-        return membershipState(nodeId);
-    }
-
     /** Returns the segment's replica move, or null if none is in progress. */
     public @Nullable ReplicaMove moveOf(int segment) {
         return moves.stream()

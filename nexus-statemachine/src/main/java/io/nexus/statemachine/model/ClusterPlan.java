@@ -93,11 +93,6 @@ public record ClusterPlan(
         return segment > segmentCount;
     }
 
-    /** Returns the same as {@link #isSingleReplica(int)}. */
-    public boolean isLone(int segment) {
-        return isSingleReplica(segment);
-    }
-
     /** Returns the node ids of the segment's voting replicas, preferred leader first. */
     public List<String> voters(int segment) {
         return seats.get(segment);

@@ -266,11 +266,6 @@ public record PoolSpec(
         return replicas == 1;
     }
 
-    /** Returns the same as {@link #isSingleReplica()}. */
-    public boolean isLone() {
-        return isSingleReplica();
-    }
-
     public PoolSpec {
         if (replicas != 0 && replicas != 1) {
             throw new IllegalArgumentException("The replica count of a pool must be 0 or 1, not " + replicas);

@@ -42,7 +42,7 @@ import io.nexus.statemachine.model.Stage;
  * Version 9 appends the {@link ClaimsCodec claims}.
  * </pre>
  *
- * @param causalLength always odd, because the allocation exists
+ * @param generation always odd, because the allocation exists
  * @param incarnation the stream incarnation in which the row was last changed
  * @param seq the seq of the change set that last changed the row
  * @param commandId the id of the command that created the allocation
@@ -55,11 +55,11 @@ import io.nexus.statemachine.model.Stage;
 @SuppressWarnings("ArrayRecordComponent") // only tests compare the MAC by content
 public record AllocationRow(
         AllocType type,
-        int causalLength,
+        int generation,
         int incarnation,
         long seq,
         long commandId,
-        Identity owner,
+        Identity holder,
         byte[] mac,
         long allocatedAtMillis,
         long renewedAtMillis,
@@ -83,7 +83,7 @@ public record AllocationRow(
 
     /** Returns this allocation with new usage and its own claims, marked as last changed by the given change set. */
     public AllocationRow withUsage(LeaseUsage next, int changeIncarnation, long changeSeq) {
-        return with(causalLength, next.withClaims(claims()), changeIncarnation, changeSeq);
+        return with(generation, next.withClaims(claims()), changeIncarnation, changeSeq);
     }
 
     @Override
@@ -108,7 +108,7 @@ public record AllocationRow(
     }
 
     public AllocationRow withClaims(Claims next) {
-        return with(causalLength, usage.withClaims(next), incarnation, seq);
+        return with(generation, usage.withClaims(next), incarnation, seq);
     }
 
     public AllocationRow with(int generation, LeaseUsage next, int changeIncarnation, long changeSeq) {
@@ -128,9 +128,9 @@ public record AllocationRow(
     }
 
     public AllocationRow {
-        require(CausalLength.isPresent(causalLength) && causalLength > 0, "causal length of an allocation must be odd");
+        require(CausalLength.isPresent(generation) && generation > 0, "causal length of an allocation must be odd");
         require(mac.length == 0 || mac.length == MAC_BYTES, "a MAC address must have six octets");
-        require(owner.duid().length <= DUID_BYTES_MAX, "the DUID is too long");
+        require(holder.duid().length <= DUID_BYTES_MAX, "the DUID is too long");
         require(incarnation >= 0 && seq >= 0, "incarnation and seq must not be negative");
         require(
                 allocatedAtMillis >= 0 && renewedAtMillis >= allocatedAtMillis,
@@ -193,21 +193,21 @@ public record AllocationRow(
                 | code(stage)
                 | (attachment.isNone() ? 0 : HAS_ATTACHMENT)
                 | (mac.length > 0 ? HAS_MAC : 0)
-                | (owner.duid().length > 0 ? HAS_DUID : 0)
-                | (owner.iaid() != 0 ? HAS_IAID : 0);
+                | (holder.duid().length > 0 ? HAS_DUID : 0)
+                | (holder.iaid() != 0 ? HAS_IAID : 0);
         ByteWriter out = new ByteWriter(usage.isNone() ? (claims().isNone() ? 64 : 128) : 320);
         int version = version();
-        out.u8(version).u8(flags).string(owner.subscriber()).raw(mac);
+        out.u8(version).u8(flags).string(holder.subscriber()).raw(mac);
         if ((flags & HAS_DUID) != 0) {
-            out.u8(owner.duid().length).raw(owner.duid());
+            out.u8(holder.duid().length).raw(holder.duid());
         }
         if ((flags & HAS_IAID) != 0) {
-            out.u32(owner.iaid() & 0xffff_ffffL);
+            out.u32(holder.iaid() & 0xffff_ffffL);
         }
         if ((flags & HAS_ATTACHMENT) != 0) {
             out.string(attachment.gateway()).string(attachment.circuit());
         }
-        out.vint(causalLength).vint(incarnation).vint(seq).u64(commandId);
+        out.vint(generation).vint(incarnation).vint(seq).u64(commandId);
         out.vint(allocatedAtMillis).vint(renewedAtMillis - allocatedAtMillis);
         if (type != AllocType.PERMANENT) {
             out.vint(expiresAtMillis - renewedAtMillis);
@@ -259,7 +259,7 @@ public record AllocationRow(
         int iaid = (flags & HAS_IAID) != 0 ? (int) in.u32() : 0;
         Attachment attachment =
                 (flags & HAS_ATTACHMENT) != 0 ? new Attachment(in.string(), in.string()) : Attachment.NONE;
-        int causalLength = in.vint(Integer.MAX_VALUE);
+        int generation = in.vint(Integer.MAX_VALUE);
         int incarnation = in.vint(Integer.MAX_VALUE);
         long seq = in.vint();
         long commandId = in.u64();
@@ -272,7 +272,7 @@ public record AllocationRow(
         LeaseUsage usage = version >= VERSION_SESSIONS ? LeaseUsageCodec.read(in) : LeaseUsage.NONE;
         AllocationRow row = new AllocationRow(
                 type,
-                causalLength,
+                generation,
                 incarnation,
                 seq,
                 commandId,
@@ -313,13 +313,13 @@ public record AllocationRow(
                 pool.instance(),
                 unit,
                 AddressPlan.prefix(spec, unit),
-                owner,
+                holder,
                 mac,
                 type,
                 allocatedAtMillis,
                 renewedAtMillis,
                 isSynchronized() ? 0 : expiresAtMillis,
-                causalLength,
+                generation,
                 incarnation,
                 seq,
                 commandId,

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * Version 8 appends a {@link Suspicion}. Its kind bits are 0, so the subscriber index lists it.
  * </pre>
  *
- * @param owner the previous holder
- * @param causalLength the ended allocation's causal length plus one, which is even
+ * @param holder the previous holder
+ * @param generation the ended allocation's causal length plus one, which is even
  * @param incarnation the stream incarnation in which the allocation ended
  * @param seq the seq of the change set that ended the allocation
  * @param heldMillis the hold time, during which the previous holder has priority
@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record FormerRow(
         Kind kind,
-        Identity owner,
-        int causalLength,
+        Identity holder,
+        int generation,
         int incarnation,
         long seq,
         long endedAtMillis,
@@ -78,14 +78,14 @@ public record FormerRow(
     /** Creates a row that is not suspect. */
     public FormerRow(
             Kind kind,
-            Identity owner,
-            int causalLength,
+            Identity holder,
+            int generation,
             int incarnation,
             long seq,
             long endedAtMillis,
             long heldMillis,
             long restMillis) {
-        this(kind, owner, causalLength, incarnation, seq, endedAtMillis, heldMillis, restMillis, null, false);
+        this(kind, holder, generation, incarnation, seq, endedAtMillis, heldMillis, restMillis, null, false);
     }
 
     public FormerRow {
@@ -95,7 +95,7 @@ public record FormerRow(
         if (suspicion != null && kind != Kind.RESTING) {
             throw new IllegalArgumentException("a former allocation has a suspicion that contradicts its kind");
         }
-        if (CausalLength.isPresent(causalLength) || causalLength < 0 || incarnation < 0 || seq < 0) {
+        if (CausalLength.isPresent(generation) || generation < 0 || incarnation < 0 || seq < 0) {
             throw new IllegalArgumentException("a former allocation has an invalid causal length, incarnation or seq");
         }
         if (endedAtMillis < 0 || heldMillis < 0 || restMillis < 0) {
@@ -115,12 +115,12 @@ public record FormerRow(
     /** Returns this quarantine with another length, or as that of a decline. */
     public FormerRow withQuarantine(long millis, boolean isOfDecline) {
         return new FormerRow(
-                kind, owner, causalLength, incarnation, seq, endedAtMillis, heldMillis, millis, suspicion, isOfDecline);
+                kind, holder, generation, incarnation, seq, endedAtMillis, heldMillis, millis, suspicion, isOfDecline);
     }
 
     /** Returns this quarantine with another beginning and length. */
     public FormerRow restartedAt(long nowMillis, long millis) {
-        return new FormerRow(kind, owner, causalLength, incarnation, seq, nowMillis, 0, millis, suspicion, isDecline);
+        return new FormerRow(kind, holder, generation, incarnation, seq, nowMillis, 0, millis, suspicion, isDecline);
     }
 
     /** Returns the end of the hold. */
@@ -171,22 +171,13 @@ public record FormerRow(
 
     public FormerRow withSuspicion(Suspicion next) {
         return new FormerRow(
-                Kind.RESTING,
-                owner,
-                causalLength,
-                incarnation,
-                seq,
-                endedAtMillis,
-                heldMillis,
-                restMillis,
-                next,
-                false);
+                Kind.RESTING, holder, generation, incarnation, seq, endedAtMillis, heldMillis, restMillis, next, false);
     }
 
     /** Returns the hold that a suspect row would be after a proven end. */
     public FormerRow withoutSuspicion() {
         Kind hold = Objects.requireNonNull(suspicion).hasStrictHold() ? Kind.KEPT : Kind.YIELDING;
-        return new FormerRow(hold, owner, causalLength, incarnation, seq, endedAtMillis, heldMillis, restMillis);
+        return new FormerRow(hold, holder, generation, incarnation, seq, endedAtMillis, heldMillis, restMillis);
     }
 
     /** Returns the end of the quarantine if the hold is ignored. */
@@ -201,18 +192,18 @@ public record FormerRow(
     @Override
     public byte[] encode() {
         int flags = (suspicion == null ? kind.ordinal() << KIND_SHIFT : 0)
-                | (owner.duid().length > 0 ? HAS_DUID : 0)
-                | (owner.iaid() != 0 ? HAS_IAID : 0)
+                | (holder.duid().length > 0 ? HAS_DUID : 0)
+                | (holder.iaid() != 0 ? HAS_IAID : 0)
                 | (isDecline ? IS_DECLINE : 0);
         ByteWriter out = new ByteWriter(suspicion == null ? 48 : 448);
-        out.u8(suspicion == null ? VERSION : VERSION_SUSPECT).u8(flags).string(owner.subscriber());
+        out.u8(suspicion == null ? VERSION : VERSION_SUSPECT).u8(flags).string(holder.subscriber());
         if ((flags & HAS_DUID) != 0) {
-            out.u8(owner.duid().length).raw(owner.duid());
+            out.u8(holder.duid().length).raw(holder.duid());
         }
         if ((flags & HAS_IAID) != 0) {
-            out.u32(owner.iaid() & 0xffff_ffffL);
+            out.u32(holder.iaid() & 0xffff_ffffL);
         }
-        out.vint(causalLength).vint(incarnation).vint(seq);
+        out.vint(generation).vint(incarnation).vint(seq);
         out.vint(endedAtMillis).vint(heldMillis).vint(restMillis);
         if (suspicion != null) {
             suspicion.write(out);

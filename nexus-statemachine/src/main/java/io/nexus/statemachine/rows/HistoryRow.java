@@ -26,7 +26,7 @@ import io.nexus.statemachine.model.Identity;
  */
 @SuppressWarnings("ArrayRecordComponent") // only tests compare the MAC by content
 public record HistoryRow(
-        EndReason reason, AllocType type, Identity owner, byte[] mac, Attachment attachment, long heldMillis) {
+        EndReason reason, AllocType type, Identity holder, byte[] mac, Attachment attachment, long heldMillis) {
     private static final int VERSION = 1;
     private static final int VERSION_WITH_REASON = 2;
     private static final int REASON_MASK = 0x03;
@@ -55,28 +55,23 @@ public record HistoryRow(
                 nowMillis - ended.attachedAtMillis());
     }
 
-    /** Returns the same as {@link #owner()}. */
-    public Identity holder() {
-        return owner;
-    }
-
     public byte[] encode() {
         int flags = type.code()
                 | (mac.length > 0 ? HAS_MAC : 0)
-                | (owner.duid().length > 0 ? HAS_DUID : 0)
-                | (owner.iaid() != 0 ? HAS_IAID : 0)
+                | (holder.duid().length > 0 ? HAS_DUID : 0)
+                | (holder.iaid() != 0 ? HAS_IAID : 0)
                 | (needsReasonByte() ? 0 : reason.ordinal() << REASON_SHIFT)
                 | (attachment.isNone() ? 0 : HAS_ATTACHMENT);
         ByteWriter out = new ByteWriter(48);
         out.u8(needsReasonByte() ? VERSION_WITH_REASON : VERSION)
                 .u8(flags)
-                .string(owner.subscriber())
+                .string(holder.subscriber())
                 .raw(mac);
         if ((flags & HAS_DUID) != 0) {
-            out.u8(owner.duid().length).raw(owner.duid());
+            out.u8(holder.duid().length).raw(holder.duid());
         }
         if ((flags & HAS_IAID) != 0) {
-            out.u32(owner.iaid() & 0xffff_ffffL);
+            out.u32(holder.iaid() & 0xffff_ffffL);
         }
         if ((flags & HAS_ATTACHMENT) != 0) {
             out.string(attachment.gateway()).string(attachment.circuit());
@@ -126,7 +121,7 @@ public record HistoryRow(
         EndReason reason =
                 version == VERSION_WITH_REASON ? reason(in) : EndReason.values()[flags >>> REASON_SHIFT & REASON_MASK];
         in.end();
-        Identity owner = new Identity(subscriber, duid, iaid);
-        return new HistoryRow(reason, AllocType.ofCode(flags & TYPE_MASK), owner, mac, attachment, heldMillis);
+        Identity holder = new Identity(subscriber, duid, iaid);
+        return new HistoryRow(reason, AllocType.ofCode(flags & TYPE_MASK), holder, mac, attachment, heldMillis);
     }
 }

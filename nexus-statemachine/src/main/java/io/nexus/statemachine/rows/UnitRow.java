@@ -42,20 +42,10 @@ public sealed interface UnitRow permits AllocationRow, FormerRow {
     int HAS_ATTACHMENT = 0x80;
 
     /** Returns the current or previous holder. */
-    default Identity holder() {
-        return owner();
-    }
+    Identity holder();
 
     /** Returns the unit's causal length: odd while the unit is allocated, and even after the allocation has ended. */
-    default int generation() {
-        return causalLength();
-    }
-
-    /** Returns the same as {@link #holder()}. */
-    Identity owner();
-
-    /** Returns the same as {@link #generation()}. */
-    int causalLength();
+    int generation();
 
     /** Returns null unless the unit is suspect. */
     default @Nullable Suspicion suspicion() {

@@ -173,7 +173,7 @@ final class CollidingBatches {
                         : text((FormerRow) any);
                 stored.put(
                         RowKeys.instance(key) + "/" + RowKeys.unit(key),
-                        any.owner().hashCode() + " " + what);
+                        any.holder().hashCode() + " " + what);
             }
         });
         Map<String, String> expected = new HashMap<>();
@@ -233,7 +233,7 @@ final class CollidingBatches {
             HistoryRow row = HistoryRow.decode(value);
             long to = RowKeys.endedAtMillis(key);
             stored.add(RowKeys.instance(key) + " " + RowKeys.unit(key) + " "
-                    + row.owner().hashCode() + " " + (to - row.heldMillis()) + " " + to + " " + row.reason()
+                    + row.holder().hashCode() + " " + (to - row.heldMillis()) + " " + to + " " + row.reason()
                     + row.attachment());
         });
         rows.scan(RowKeys.allOf(RowKeys.ALLOCATION), (key, value) -> {
@@ -253,7 +253,7 @@ final class CollidingBatches {
         CutoffsRow.Cutoff cutoff = CutoffsRow.in(rows, instance).of(row);
         boolean isNoted = leader.pool(instance).terms().historySeconds() > 0;
         if (cutoff != null && isNoted && row.attachedAtMillis() < cutoff.clockMillis()) {
-            to.add(instance + " " + RowKeys.unit(key) + " " + row.owner().hashCode() + " " + row.attachedAtMillis()
+            to.add(instance + " " + RowKeys.unit(key) + " " + row.holder().hashCode() + " " + row.attachedAtMillis()
                     + " " + cutoff.clockMillis() + " " + EndReason.GATEWAY_RELEASED + row.attachment());
         }
     }

@@ -306,12 +306,12 @@ final class CommandSequence {
             if (any instanceof AllocationRow row) {
                 counts[0]++;
                 TinyPool.Held held = pool.held.get(unit);
-                require(held != null && held.owner().equals(row.owner()), "a row of somebody who has nothing");
+                require(held != null && held.owner().equals(row.holder()), "a row of somebody who has nothing");
                 require(held.until() == row.expiresAtMillis() && held.stage() == row.stage(), "another deadline");
                 require(held.where().equals(row.attachment()), "attached elsewhere");
             } else if (any instanceof FormerRow row && row.freeAtMillis() > stateClock) {
                 TinyPool.Kept kept = pool.kept.get(unit);
-                require(kept != null && kept.owner().equals(row.owner()), "kept for somebody who left nothing");
+                require(kept != null && kept.owner().equals(row.holder()), "kept for somebody who left nothing");
                 require(kept.free() == row.freeAtMillis(), "kept for another time");
             }
         });

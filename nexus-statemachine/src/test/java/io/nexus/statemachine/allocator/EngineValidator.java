@@ -65,13 +65,13 @@ final class EngineValidator {
         }
         AllocationRow row = AllocationRow.decode(value);
         assertThat(pool.isAllocated(unit)).as("bit of unit %d", unit).isTrue();
-        assertThat(row.causalLength())
+        assertThat(row.generation())
                 .as("causal length")
                 .isLessThanOrEqualTo(pool.counters().floor() + 1);
         assertThat(unitsOfPool.computeIfAbsent(instance, i -> new HashSet<>()).add(unit))
                 .isTrue();
-        assertThat(ownersOfPool.computeIfAbsent(instance, i -> new HashSet<>()).add(row.owner()))
-                .as("one allocation for each owner and pool: %s", row.owner())
+        assertThat(ownersOfPool.computeIfAbsent(instance, i -> new HashSet<>()).add(row.holder()))
+                .as("one allocation for each owner and pool: %s", row.holder())
                 .isTrue();
         if (row.expiresAtMillis() != 0) {
             leases++;
@@ -86,24 +86,26 @@ final class EngineValidator {
                 .isTrue();
         boolean isOver = CutoffsRow.in(rows, instance).of(row) != null;
         overOfPool.merge(instance, isOver ? 1L : 0L, Long::sum);
-        assertThat(isFound(key, row.owner())).as("holdings of %s", row.owner()).isTrue();
+        assertThat(isFound(key, row.holder()))
+                .as("holdings of %s", row.holder())
+                .isTrue();
     }
 
     private void checkFormer(PoolState pool, long unit, FormerRow left) {
         assertThat(pool.isFormer(unit)).as("unit %d is left", unit).isTrue();
         assertThat(pool.isAllocated(unit)).as("bit of unit %d", unit).isFalse();
-        assertThat(left.causalLength())
+        assertThat(left.generation())
                 .as("causal length")
                 .isLessThanOrEqualTo(pool.counters().floor());
         formersOfPool.merge(pool.instance(), 1L, Long::sum);
-        assertThat(isFound(RowKeys.allocation(pool.instance(), unit), left.owner()))
-                .as("%s leads to unit %d", left.owner(), unit)
+        assertThat(isFound(RowKeys.allocation(pool.instance(), unit), left.holder()))
+                .as("%s leads to unit %d", left.holder(), unit)
                 .isEqualTo(left.kind().isForItsOwner() || left.suspicion() != null);
         if (left.kind().isForItsOwner()) {
             assertThat(ownersOfPool
                             .computeIfAbsent(pool.instance(), i -> new HashSet<>())
-                            .add(left.owner()))
-                    .as("one right for each owner and pool: %s", left.owner())
+                            .add(left.holder()))
+                    .as("one right for each owner and pool: %s", left.holder())
                     .isTrue();
         }
         boolean isDue = engine.expiry().contains(pool.instance(), unit, pool.isSealed() ? 0 : left.freeAtMillis())

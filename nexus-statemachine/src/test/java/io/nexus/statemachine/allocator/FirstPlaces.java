@@ -18,12 +18,12 @@ final class FirstPlaces {
             return command;
         }
         return command instanceof Command.Confirm c
-                ? new Command.Confirm(c.instance(), c.owner(), c.prefix(), c.type(), c.ttlSeconds(), Attachment.NONE)
+                ? new Command.Confirm(c.instance(), c.holder(), c.prefix(), c.type(), c.ttlSeconds(), Attachment.NONE)
                 : withoutPlace((Command.Renew) command);
     }
 
     private static Command withoutPlace(Command.Renew renew) {
         return new Command.Renew(
-                renew.instance(), renew.owner(), renew.ttlSeconds(), renew.generation(), Attachment.NONE);
+                renew.instance(), renew.holder(), renew.ttlSeconds(), renew.generation(), Attachment.NONE);
     }
 }

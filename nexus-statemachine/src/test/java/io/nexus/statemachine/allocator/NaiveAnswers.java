@@ -30,10 +30,10 @@ final class NaiveAnswers {
 
     static void assertSame(Allocation allocation, Holding holding) {
         assertThat(allocation.unit()).isEqualTo(holding.unit);
-        assertThat(allocation.owner()).isEqualTo(holding.owner);
+        assertThat(allocation.holder()).isEqualTo(holding.owner);
         assertThat(allocation.type()).isEqualTo(holding.type);
         assertThat(allocation.stage()).isEqualTo(holding.stage);
         assertThat(allocation.expiresAtMillis()).isEqualTo(holding.expiresAt);
-        assertThat(allocation.causalLength()).isEqualTo(holding.causalLength);
+        assertThat(allocation.generation()).isEqualTo(holding.causalLength);
     }
 }

@@ -46,7 +46,7 @@ final class NaiveGrants {
         }
         boolean fits = type == AllocType.PERMANENT ? command.ttlSeconds() == 0 : seconds > 0;
         long expiresAt = type == AllocType.PERMANENT ? 0 : segment.clock + seconds * 1000;
-        Holding held = pool.of(command.owner());
+        Holding held = pool.of(command.holder());
         if (!fits) {
             assertRejected(outcome, Reason.INVALID_FIELD);
         } else if (held != null && isHis(held, command.requested(), pool)) {
@@ -59,7 +59,7 @@ final class NaiveGrants {
             pool.attach(held, command.attachment(), segment.clock);
             assertSame(only(outcome, false), held);
         } else {
-            Wish wish = new Wish(command.owner(), command.mac(), type, expiresAt, false, command.attachment());
+            Wish wish = new Wish(command.holder(), command.mac(), type, expiresAt, false, command.attachment());
             give(wish, command.requested(), pool, outcome);
         }
     }
@@ -70,7 +70,7 @@ final class NaiveGrants {
         }
         long seconds = command.ttlSeconds() > 0 ? command.ttlSeconds() : pool.terms.offerSeconds();
         long expiresAt = segment.clock + seconds * 1000;
-        Holding held = pool.of(command.owner());
+        Holding held = pool.of(command.holder());
         if (held != null && isHis(held, command.requested(), pool)) {
             if (held.stage.isOffer()) {
                 held.endsAt(Math.max(held.expiresAt, expiresAt), segment.clock);
@@ -79,7 +79,7 @@ final class NaiveGrants {
             assertSame(only(outcome, false), held);
         } else {
             AllocType session = AllocType.SESSION;
-            Wish wish = new Wish(command.owner(), command.mac(), session, expiresAt, true, command.attachment());
+            Wish wish = new Wish(command.holder(), command.mac(), session, expiresAt, true, command.attachment());
             give(wish, command.requested(), pool, outcome);
         }
     }
@@ -164,7 +164,7 @@ final class NaiveGrants {
         if (!pool.releasing) {
             return pool.floor + 1;
         }
-        int given = only(outcome, true).causalLength();
+        int given = only(outcome, true).generation();
         assertThat(given & 1).isEqualTo(1);
         assertThat(given).isGreaterThan(pool.generations.getOrDefault(unit, 0)).isLessThanOrEqualTo(pool.floor + 1);
         return given;
@@ -311,7 +311,7 @@ final class NaiveGrants {
         long seconds = command.ttlSeconds() > 0
                 ? command.ttlSeconds()
                 : pool.entry.spec().defaultTtlSeconds();
-        Holding held = pool.of(command.owner());
+        Holding held = pool.of(command.holder());
         if (held == null) {
             assertRejected(outcome, Reason.NO_SUCH_ALLOCATION);
         } else if (NaiveEndings.isOther(held, command.generation())) {
@@ -338,7 +338,7 @@ final class NaiveGrants {
             type = seconds > 0 ? AllocType.SESSION : AllocType.PERMANENT;
         }
         boolean fits = type == AllocType.PERMANENT ? command.ttlSeconds() == 0 : seconds > 0;
-        Holding held = pool.of(command.owner());
+        Holding held = pool.of(command.holder());
         if (held == null || !isHis(held, command.prefix(), pool)) {
             assertRejected(outcome, Reason.NO_SUCH_ALLOCATION);
         } else if (!fits) {

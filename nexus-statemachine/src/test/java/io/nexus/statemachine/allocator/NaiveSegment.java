@@ -64,7 +64,7 @@ final class NaiveSegment {
         } else if (command instanceof Command.Release release) {
             if (!isRepetition(envelope, outcome)) {
                 endings.end(
-                        release.owner(),
+                        release.holder(),
                         release.prefix(),
                         release.generation(),
                         release.gateway(),
@@ -76,7 +76,7 @@ final class NaiveSegment {
         } else if (command instanceof Command.Decline decline) {
             if (!isRepetition(envelope, outcome)) {
                 endings.end(
-                        decline.owner(),
+                        decline.holder(),
                         decline.prefix(),
                         decline.generation(),
                         decline.gateway(),
@@ -137,8 +137,8 @@ final class NaiveSegment {
             Allocation before = accepted.allocations().get(0);
             Allocation now = only(outcome, accepted.changed());
             assertThat(now.prefix()).isEqualTo(before.prefix());
-            assertThat(now.owner()).isEqualTo(before.owner());
-            assertThat(now.causalLength()).isEqualTo(before.causalLength());
+            assertThat(now.holder()).isEqualTo(before.holder());
+            assertThat(now.generation()).isEqualTo(before.generation());
         }
         return true;
     }

@@ -40,7 +40,7 @@ final class Promises {
         if (command instanceof Command.OpenPool open) {
             limits.put(open.pool().instance(), open.pool().spec().terms().subscriberLimit());
         } else if (command instanceof Command.Allocate a && isLimit(outcome)) {
-            require(count(a.instance(), isOf(a.owner())) >= limits.get(a.instance()), "refused below the limit");
+            require(count(a.instance(), isOf(a.holder())) >= limits.get(a.instance()), "refused below the limit");
         } else if (outcome instanceof Accepted accepted
                 && !isRepeated) { // a repetition hears what was, and does nothing
             answered.add(envelope.commandId());
@@ -55,18 +55,18 @@ final class Promises {
 
     private void hear(Allocation told, boolean ends, boolean expires) {
         Allocation before = ends ? holders.remove(told.prefix()) : holders.put(told.prefix(), told);
-        if (!ends && before != null && !before.owner().equals(told.owner()) && end(before) <= clock / 1_000 * 1_000) {
+        if (!ends && before != null && !before.holder().equals(told.holder()) && end(before) <= clock / 1_000 * 1_000) {
             before = null; // its time was over, which it was told in whole seconds
         }
-        require(before == null || before.owner().equals(told.owner()), "an address has two holders");
+        require(before == null || before.holder().equals(told.holder()), "an address has two holders");
         require(before != null || !ends, "ended what nobody has");
         if (ends) {
             require(!expires || end(before) <= clock, "ended before the time that its holder was told");
         } else {
             require(before == null || end(told) >= end(before), "ends earlier than its holder was told");
-            require(count(told.instance(), held -> held.owner().equals(told.owner())) == 1, "one owner has two");
+            require(count(told.instance(), held -> held.holder().equals(told.holder())) == 1, "one owner has two");
             int limit = limits.get(told.instance());
-            require(limit == 0 || count(told.instance(), isOf(told.owner())) <= limit, "more than the limit");
+            require(limit == 0 || count(told.instance(), isOf(told.holder())) <= limit, "more than the limit");
         }
     }
 
@@ -80,7 +80,7 @@ final class Promises {
     }
 
     private static Predicate<Allocation> isOf(Identity owner) {
-        return held -> held.owner().subscriber().equals(owner.subscriber());
+        return held -> held.holder().subscriber().equals(owner.subscriber());
     }
 
     private static long end(Allocation told) {

@@ -54,7 +54,7 @@ public final class RandomSessionCommands {
 
     /** Notes a successful login, so that later commands refer to it. */
     public void accepted(SessionCommand.Login login, Allocation lease) {
-        sessions.add(new Session(lease.instance(), lease.owner(), login.attempt(), lease.prefix(), lease.unit()));
+        sessions.add(new Session(lease.instance(), lease.holder(), login.attempt(), lease.prefix(), lease.unit()));
     }
 
     /** Returns a new login to the pool, or a command for a recent login to any pool. */

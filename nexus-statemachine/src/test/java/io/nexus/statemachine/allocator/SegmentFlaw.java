@@ -112,24 +112,24 @@ enum SegmentFlaw {
         } else if (command instanceof Command.Expire expire && this == NEVER_EXPIRES) {
             return new Command.Expire(expire.instance(), new long[0]);
         } else if (command instanceof Command.Release release && this == RELEASES_WHATEVER) {
-            return new Command.Release(release.instance(), release.owner(), null, 0, "");
+            return new Command.Release(release.instance(), release.holder(), null, 0, "");
         } else if (command instanceof Command.Renew renew && this == RENEWS_FOR_A_SECOND) {
-            return new Command.Renew(renew.instance(), renew.owner(), 1, renew.generation(), renew.attachment());
+            return new Command.Renew(renew.instance(), renew.holder(), 1, renew.generation(), renew.attachment());
         } else if (command instanceof Command.Renew renew && this == RENEWS_WHERE_IT_WAS) {
             return new Command.Renew(
-                    renew.instance(), renew.owner(), renew.ttlSeconds(), renew.generation(), Attachment.NONE);
+                    renew.instance(), renew.holder(), renew.ttlSeconds(), renew.generation(), Attachment.NONE);
         } else if (command instanceof Command.ReleaseGateway && this == RELEASES_NO_GATEWAY) {
             return new Command.Tick();
         } else if (command instanceof Command.Allocate a && this == GIVES_ANY_ADDRESS) {
             return new Command.Allocate(
-                    a.instance(), a.owner(), a.mac(), null, a.type(), a.ttlSeconds(), a.attachment());
+                    a.instance(), a.holder(), a.mac(), null, a.type(), a.ttlSeconds(), a.attachment());
         } else if (command instanceof Command.Offer o && this == OFFERS_FOR_GOOD) {
             return new Command.Allocate(
-                    o.instance(), o.owner(), o.mac(), o.requested(), AllocType.PERMANENT, 0, Attachment.NONE);
+                    o.instance(), o.holder(), o.mac(), o.requested(), AllocType.PERMANENT, 0, Attachment.NONE);
         } else if (command instanceof Command.Confirm c && this == CONFIRMS_NOTHING) {
-            return new Command.Renew(c.instance(), c.owner(), 1, 0, Attachment.NONE);
+            return new Command.Renew(c.instance(), c.holder(), 1, 0, Attachment.NONE);
         } else if (command instanceof Command.Decline d && this == DECLINES_LIKE_A_RELEASE) {
-            return new Command.Release(d.instance(), d.owner(), d.prefix(), d.generation(), d.gateway());
+            return new Command.Release(d.instance(), d.holder(), d.prefix(), d.generation(), d.gateway());
         } else if (command instanceof Command.Reserve && this == RESERVES_FOR_NOBODY) {
             return new Command.Tick();
         } else if (command instanceof Command.ForgetHistory && this == NEVER_FORGETS_HISTORY) {

@@ -124,7 +124,7 @@ public final class SegmentWorkload {
             return commands.next();
         }
         Allocation known = recent(answered);
-        Identity owner = known.owner();
+        Identity owner = known.holder();
         int instance = known.instance();
         boolean flag = random.nextBoolean();
         return switch (random.nextInt(9)) {
@@ -137,11 +137,11 @@ public final class SegmentWorkload {
             case 5 ->
                 new BindingCommand.ClaimBinding(GROUP, owner, BindingCommand.Holding.of(remote(owner)), null, flag);
             case 6 -> new BindingCommand.ForgetClaim(GROUP.group(), owner, BindingCommand.Holding.of(remote(owner)));
-            case 7 -> new BindingCommand.WithdrawOffer(instance, owner, known.causalLength());
+            case 7 -> new BindingCommand.WithdrawOffer(instance, owner, known.generation());
             default ->
                 new BindingCommand.KeepBinding(
                         instance,
-                        known.causalLength(),
+                        known.generation(),
                         flag,
                         1_000_000L + sent.size(),
                         false,

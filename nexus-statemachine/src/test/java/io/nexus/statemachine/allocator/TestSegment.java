@@ -251,7 +251,7 @@ public final class TestSegment {
         rows.scan(RowKeys.allOf(RowKeys.HISTORY), (key, value) -> {
             HistoryRow row = HistoryRow.decode(value);
             long to = RowKeys.endedAtMillis(key);
-            tenures.add(row.owner().subscriber() + " " + (to - row.heldMillis() - START) / 1_000 + " "
+            tenures.add(row.holder().subscriber() + " " + (to - row.heldMillis() - START) / 1_000 + " "
                     + (to - START) / 1_000 + " " + row.reason());
         });
         return tenures;

@@ -50,7 +50,7 @@ final class TinyGiving {
         boolean permanent = type == AllocType.PERMANENT || (type == null && seconds == 0);
         long until = permanent ? 0 : segment.clock + seconds * 1_000;
         Held mine = pool.held.get(unit);
-        require(given.owner().equals(owner), "given to somebody else");
+        require(given.holder().equals(owner), "given to somebody else");
         require(requested == null || given.prefix().equals(requested), "another address than the one asked for");
         if (accepted.changed()) {
             if (isOver(mine, fullSecond())) {
@@ -205,7 +205,7 @@ final class TinyGiving {
 
     /** Who has a lease and renews it gets more time, whatever the pool gives by now: as much as last if nobody says how much. */
     void renew(@Nullable TinyPool pool, Command.Renew command, Outcome outcome) {
-        Long unit = pool == null ? null : pool.unitOf(command.owner());
+        Long unit = pool == null ? null : pool.unitOf(command.holder());
         Held held = unit == null ? null : pool.held.get(unit);
         boolean isLease = held != null && held.until() != 0 && !held.stage().isOffer();
         boolean isTold =
@@ -218,7 +218,7 @@ final class TinyGiving {
         } else {
             extend(
                     pool,
-                    command.owner(),
+                    command.holder(),
                     null,
                     command.generation(),
                     null,
@@ -249,7 +249,7 @@ final class TinyGiving {
                     : extended(held, permanent ? 0 : segment.clock + seconds * 1_000, type, Stage.ACTIVE);
             pool.held.put(unit, next);
             require(now.unit() == unit && now.expiresAtMillis() == next.until(), "extended otherwise");
-            require(generation == 0 || generation == now.causalLength(), "of another generation");
+            require(generation == 0 || generation == now.generation(), "of another generation");
         } else if (is(outcome, "NO_SUCH_ALLOCATION")) {
             require(unit == null || prefix != null, "what the owner has was not found");
         } else {

@@ -47,7 +47,7 @@ final class TinySegment {
         } else if (command instanceof Command.Allocate c) {
             giving.give(
                     c.instance(),
-                    c.owner(),
+                    c.holder(),
                     c.mac(),
                     c.requested(),
                     c.type(),
@@ -55,12 +55,12 @@ final class TinySegment {
                     false,
                     c.attachment(),
                     outcome);
-            moves(pools.get(c.instance()), c.owner(), c.attachment(), false, outcome);
+            moves(pools.get(c.instance()), c.holder(), c.attachment(), false, outcome);
             remember(id, outcome);
         } else if (command instanceof Command.Offer c) {
             giving.give(
                     c.instance(),
-                    c.owner(),
+                    c.holder(),
                     c.mac(),
                     c.requested(),
                     AllocType.SESSION,
@@ -68,28 +68,28 @@ final class TinySegment {
                     true,
                     c.attachment(),
                     outcome);
-            moves(pools.get(c.instance()), c.owner(), c.attachment(), true, outcome);
+            moves(pools.get(c.instance()), c.holder(), c.attachment(), true, outcome);
             remember(id, outcome);
         } else if (command instanceof Command.Release c) {
-            end(pools.get(c.instance()), c.owner(), c.prefix(), c.generation(), c.gateway(), false, outcome);
+            end(pools.get(c.instance()), c.holder(), c.prefix(), c.generation(), c.gateway(), false, outcome);
             remember(id, outcome);
         } else if (command instanceof Command.Decline c) {
-            end(pools.get(c.instance()), c.owner(), c.prefix(), c.generation(), c.gateway(), true, outcome);
+            end(pools.get(c.instance()), c.holder(), c.prefix(), c.generation(), c.gateway(), true, outcome);
             remember(id, outcome);
         } else if (command instanceof Command.Renew c) {
             giving.renew(pools.get(c.instance()), c, outcome);
-            moves(pools.get(c.instance()), c.owner(), c.attachment(), false, outcome);
+            moves(pools.get(c.instance()), c.holder(), c.attachment(), false, outcome);
         } else if (command instanceof Command.Confirm c) {
             giving.extend(
                     pools.get(c.instance()),
-                    c.owner(),
+                    c.holder(),
                     c.prefix(),
                     0,
                     c.type(),
                     c.ttlSeconds(),
                     c.attachment(),
                     outcome);
-            moves(pools.get(c.instance()), c.owner(), c.attachment(), false, outcome);
+            moves(pools.get(c.instance()), c.holder(), c.attachment(), false, outcome);
         } else if (command instanceof Command.ReleaseGateway c) {
             releaseGateway(pools.get(c.instance()), c.gateway(), outcome);
             remember(id, outcome);
@@ -145,7 +145,7 @@ final class TinySegment {
             Allocation ended = accepted.allocations().get(0);
             require(pool != null && unit != null && ended.unit() == unit, "ended what the owner does not have");
             require(prefix == null || prefix.equals(ended.prefix()), "ended another address");
-            require(generation == 0 || generation == ended.causalLength(), "ended another generation");
+            require(generation == 0 || generation == ended.generation(), "ended another generation");
             String at = pool.held.get(unit).where().gateway();
             require(List.of("", at).contains(gateway) || at.isEmpty(), "ended what is used at another gateway");
             long rest = pool.terms().declineSeconds() * 1_000;

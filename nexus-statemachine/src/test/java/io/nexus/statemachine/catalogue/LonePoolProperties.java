@@ -52,7 +52,7 @@ class LonePoolProperties {
                 pools.put(made.instance(), made);
                 ClusterPlan plan = plan(cluster);
 
-                assertThat(plan.isLone(made.segment())).isTrue();
+                assertThat(plan.isSingleReplica(made.segment())).isTrue();
                 assertThat(plan.votersBySegment().subList(0, before.size())).isEqualTo(before);
                 assertThat(plan.votersBySegment().get(made.segment())).hasSize(1);
                 assertThat(plan.groupCount()).isLessThanOrEqualTo(CatalogueFixture.PLAN.groupCount() + 3);

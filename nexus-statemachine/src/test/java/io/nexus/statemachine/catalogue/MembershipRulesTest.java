@@ -38,7 +38,7 @@ final class MembershipRulesTest {
         accept(admit);
         assertThat(plan().nodes()).contains(node("n4"));
         assertThat(plan().votersBySegment()).isEqualTo(PLAN.votersBySegment());
-        assertThat(changes().standing("n4")).isEqualTo(MembershipState.JOINING);
+        assertThat(changes().membershipState("n4")).isEqualTo(MembershipState.JOINING);
         assertThat(catalogue.apply(admit)).as("the answer was lost").isEqualTo(Accepted.UNCHANGED);
         refuse(new AdmitNode(node("n5"), "t"), "was already used by node n4");
     }
@@ -78,7 +78,7 @@ final class MembershipRulesTest {
     @Test
     void mark_drainAndUndo_areRemembered() {
         accept(new MarkNode("n2", MembershipState.ACTIVE, MembershipState.DRAINING));
-        assertThat(changes().standing("n2")).isEqualTo(MembershipState.DRAINING);
+        assertThat(changes().membershipState("n2")).isEqualTo(MembershipState.DRAINING);
         assertThat(catalogue.apply(new MarkNode("n2", MembershipState.ACTIVE, MembershipState.DRAINING)))
                 .isEqualTo(Accepted.UNCHANGED);
         accept(new MarkNode("n2", MembershipState.DRAINING, MembershipState.ACTIVE));
@@ -191,8 +191,8 @@ final class MembershipRulesTest {
         accept(new MarkNode("n3", null, MembershipState.DRAINING));
         accept(new Command.ReplaceNode("n2", node("n4")));
         accept(new Command.ReplaceNode("n3", node("n5")));
-        assertThat(changes().standing("n4")).isEqualTo(MembershipState.ACTIVE);
-        assertThat(changes().standing("n5")).isEqualTo(MembershipState.DRAINING);
+        assertThat(changes().membershipState("n4")).isEqualTo(MembershipState.ACTIVE);
+        assertThat(changes().membershipState("n5")).isEqualTo(MembershipState.DRAINING);
         assertThat(changes().standings()).containsOnlyKeys("n5");
     }
 

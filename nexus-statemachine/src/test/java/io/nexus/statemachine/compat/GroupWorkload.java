@@ -83,7 +83,7 @@ final class GroupWorkload {
     private void send(Command request) {
         if (script.apply(withAge(request)) instanceof Outcome.Accepted accepted
                 && !accepted.allocations().isEmpty()) {
-            generation = accepted.allocations().get(0).causalLength();
+            generation = accepted.allocations().get(0).generation();
         }
         sent.add(new Envelope(script.lastCommandId(), request));
     }

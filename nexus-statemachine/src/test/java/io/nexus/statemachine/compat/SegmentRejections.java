@@ -57,7 +57,7 @@ final class SegmentRejections {
     private void renewals() {
         int pool = open(pool("permanent", "10.1.0.0/24", "default", 32, 0, PoolTerms.DEFAULT))
                 .instance();
-        int generation = allocate(pool, JANE, null).causalLength();
+        int generation = allocate(pool, JANE, null).generation();
         script.reject(new Command.Renew(pool, GHOST, 60, 0, Attachment.NONE));
         script.reject(new Command.Renew(pool, JANE, -1, 0, Attachment.NONE));
         script.reject(new Command.Renew(pool, JANE, 60, generation + 2, Attachment.NONE));

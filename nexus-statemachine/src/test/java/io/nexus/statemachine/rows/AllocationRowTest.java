@@ -56,11 +56,11 @@ class AllocationRowTest {
         AllocationRow given = lease(Identity.of("sub-000000001"), MAC);
         AllocationRow moved = new AllocationRow(
                 given.type(),
-                given.causalLength(),
+                given.generation(),
                 given.incarnation(),
                 given.seq(),
                 given.commandId(),
-                given.owner(),
+                given.holder(),
                 MAC,
                 NOW,
                 given.renewedAtMillis(),
@@ -84,11 +84,11 @@ class AllocationRowTest {
         AllocationRow given = lease(Identity.of("sub-000000001"), MAC);
         AllocationRow kept = new AllocationRow(
                 given.type(),
-                given.causalLength(),
+                given.generation(),
                 given.incarnation(),
                 given.seq(),
                 given.commandId(),
-                given.owner(),
+                given.holder(),
                 MAC,
                 NOW,
                 NOW + 120_000,

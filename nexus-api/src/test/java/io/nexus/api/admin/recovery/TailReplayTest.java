@@ -98,7 +98,7 @@ class TailReplayTest implements TailReplay.Survivors, FeedListener {
 
         recover();
 
-        assertThat(allocation(FIRST).owner().subscriber()).isEqualTo("carl");
+        assertThat(allocation(FIRST).holder().subscriber()).isEqualTo("carl");
         assertThat(allocation(FIRST + 1).expiresAtMillis()).isEqualTo(TestRaftLog.START_MILLIS + 5_100_000);
     }
 
@@ -198,7 +198,7 @@ class TailReplayTest implements TailReplay.Survivors, FeedListener {
 
         recover();
 
-        assertThat(allocation(FIRST + 1).owner().subscriber()).isEqualTo("bert");
+        assertThat(allocation(FIRST + 1).holder().subscriber()).isEqualTo("bert");
         assertThat(BranchesRow.of(rows).forks())
                 .extracting(Branches.Branch::incarnation)
                 .containsExactly(2, 3);

@@ -141,7 +141,7 @@ final class MoveWorld {
 
     void remove(String node) {
         decide(new Command.MarkNode(node, null, MembershipState.REMOVED));
-        if (changes().standing(node) == MembershipState.REMOVED) {
+        if (changes().membershipState(node) == MembershipState.REMOVED) {
             plan().segments()
                     .filter(segment -> members.get(segment).equals(Set.of(node)))
                     .forEach(segment -> recover(segment, node));

@@ -166,7 +166,7 @@ final class PlacementProperties {
             case 6 -> cluster.lonePool();
             case 0, 1 -> cluster.join();
             case 2 -> cluster.leave(node);
-            case 3 -> cluster.drain(node, cluster.changes().standing(node) == MembershipState.DRAINING);
+            case 3 -> cluster.drain(node, cluster.changes().membershipState(node) == MembershipState.DRAINING);
             case 4 -> {
                 if (cluster.dead().isEmpty()) {
                     cluster.die(node);
@@ -194,7 +194,8 @@ final class PlacementProperties {
     private void assertBalanced(MoveWorld cluster) {
         Map<String, Integer> loads = new TreeMap<>();
         cluster.plan().nodes().stream()
-                .filter(entry -> cluster.changes().standing(entry.nodeId()).keepsReplicas())
+                .filter(entry ->
+                        cluster.changes().membershipState(entry.nodeId()).keepsReplicas())
                 .forEach(entry -> loads.put(entry.nodeId(), 0));
         List<List<String>> replicaSets = cluster.plan().votersBySegment();
         List<List<String>> ring = replicaSets.subList(1, cluster.plan().segmentCount() + 1);

@@ -65,7 +65,7 @@ class LocalLookupsTest extends LookupFixture {
         var inside = io.nexus.statemachine.model.Prefix.masked(
                 given.prefix().family(), given.prefix().hi(), 0x1234, 128);
         assertThat(byAddress(c, inside, ReadConsistency.LOCAL).allocations())
-                .extracting(x -> x.owner().subscriber())
+                .extracting(x -> x.holder().subscriber())
                 .containsExactly("alice");
     }
 

@@ -98,7 +98,7 @@ final class SpellingLookupsTest extends LookupFixture {
 
     private static List<String> holders(LookupResult answer) {
         return answer.allocations().stream()
-                .map(allocation -> allocation.owner().subscriber())
+                .map(allocation -> allocation.holder().subscriber())
                 .toList();
     }
 }

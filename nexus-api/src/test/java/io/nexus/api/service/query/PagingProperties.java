@@ -186,7 +186,7 @@ class PagingProperties {
         private static String name(AllocationView holding) {
             Allocation allocation = holding.allocation();
             return allocation.poolId() + " " + allocation.prefix() + " "
-                    + allocation.owner().subscriber();
+                    + allocation.holder().subscriber();
         }
     }
 }

@@ -77,7 +77,7 @@ class QueriesTest {
             Listing page = list(filter, 3, token).join();
             assertThat(page.allocations()).hasSizeLessThanOrEqualTo(3);
             page.allocations()
-                    .forEach(holding -> all.add(holding.allocation().owner().subscriber()));
+                    .forEach(holding -> all.add(holding.allocation().holder().subscriber()));
             token = page.next();
         } while (!token.isEmpty());
         return all;
@@ -167,7 +167,7 @@ class QueriesTest {
             Listing page = stream.next().join();
             give("v4", "late", "", "", 0);
             page.allocations()
-                    .forEach(holding -> told.add(holding.allocation().owner().subscriber()));
+                    .forEach(holding -> told.add(holding.allocation().holder().subscriber()));
             assertThat(page.next()).isEmpty();
         }
         assertThat(told).hasSize(200).doesNotContain("late");

@@ -324,7 +324,7 @@ final class DemandedReadsTest extends LookupFixture {
 
     private static List<String> subscribers(Listing listing) {
         return listing.allocations().stream()
-                .map(holding -> holding.allocation().owner().subscriber())
+                .map(holding -> holding.allocation().holder().subscriber())
                 .toList();
     }
 

@@ -98,7 +98,7 @@ class AddressLifeTest {
         segment.restart();
         Allocation back = segment.allocation(allocate(1, "a"));
         assertThat(back.prefix()).isEqualTo(first);
-        assertThat(back.causalLength()).isEqualTo(3);
+        assertThat(back.generation()).isEqualTo(3);
     }
 
     @Test
@@ -373,12 +373,12 @@ class AddressLifeTest {
     @Test
     void decline_ofAnEarlierGeneration_endsNothing_howeverLate() {
         pool(HoldPolicy.SOFT, HOLD, REST);
-        int first = segment.allocation(allocate(1, "a")).causalLength();
+        int first = segment.allocation(allocate(1, "a")).generation();
         segment.accepted(release(1, "a"));
         Allocation second = segment.allocation(allocate(1, "a"));
         Command late = new Command.Decline(1, Identity.of("a"), null, first, "");
         Rejected answer = segment.rejected(77, late, Reason.GENERATION_CHANGED);
-        segment.accepted(new Command.Decline(1, Identity.of("a"), null, second.causalLength(), ""));
+        segment.accepted(new Command.Decline(1, Identity.of("a"), null, second.generation(), ""));
         assertThat(segment.rejected(77, late, Reason.GENERATION_CHANGED))
                 .as("also when nothing is held any more")
                 .isEqualTo(answer);

@@ -42,11 +42,11 @@ class AllocateTest {
         segment.with(1, "192.0.2.0/24", 32);
         Allocation given = segment.allocation(77, allocate(1, "alice"));
         assertThat(given.prefix()).isEqualTo(address("192.0.2.2")); // .0 network, .1 kept for the gateway
-        assertThat(given.owner()).isEqualTo(Identity.of("alice"));
+        assertThat(given.holder()).isEqualTo(Identity.of("alice"));
         assertThat(given.type()).isEqualTo(AllocType.PERMANENT);
         assertThat(given.expiresAtMillis()).isZero();
         assertThat(given.allocatedAtMillis()).isEqualTo(TestSegment.START);
-        assertThat(given.causalLength()).isEqualTo(1);
+        assertThat(given.generation()).isEqualTo(1);
         assertThat(given.seq()).isEqualTo(segment.seq);
         assertThat(given.commandId()).isEqualTo(77);
     }
@@ -230,7 +230,7 @@ class AllocateTest {
         assertThat(((Accepted) outcomes.get(3)).changed()).isTrue();
         Allocation second = ((Accepted) outcomes.get(4)).allocations().get(0);
         assertThat(second.unit()).isEqualTo(2);
-        assertThat(second.causalLength()).isEqualTo(3);
+        assertThat(second.generation()).isEqualTo(3);
         assertThat(((Outcome.Rejected) outcomes.get(5)).reason()).isEqualTo(Reason.NO_SUCH_ALLOCATION);
     }
 
@@ -258,15 +258,15 @@ class AllocateTest {
     @Test
     void causalLength_isOdd_andGrowsWithEveryChangeOfHands() {
         segment.with(1, "10.0.0.0/29", 32);
-        assertThat(segment.allocation(allocate(1, "a")).causalLength()).isEqualTo(1);
-        assertThat(segment.allocation(allocate(1, "b")).causalLength()).isEqualTo(1);
+        assertThat(segment.allocation(allocate(1, "a")).generation()).isEqualTo(1);
+        assertThat(segment.allocation(allocate(1, "b")).generation()).isEqualTo(1);
         segment.accepted(release(1, "a"));
-        assertThat(segment.allocation(allocate(1, "c")).causalLength()).isEqualTo(3);
+        assertThat(segment.allocation(allocate(1, "c")).generation()).isEqualTo(3);
         segment.accepted(release(1, "b"));
-        assertThat(segment.allocation(allocate(1, "d")).causalLength()).isEqualTo(3);
+        assertThat(segment.allocation(allocate(1, "d")).generation()).isEqualTo(3);
         segment.accepted(release(1, "d"));
         segment.restart();
-        assertThat(segment.allocation(allocate(1, "e")).causalLength()).isEqualTo(5);
+        assertThat(segment.allocation(allocate(1, "e")).generation()).isEqualTo(5);
     }
 
     /* --------------- bad input that came through the log --------------- */
@@ -281,7 +281,7 @@ class AllocateTest {
         assertThat(field(Identity.of("a"), new byte[5])).isEqualTo("mac");
         Identity longest = new Identity("ü".repeat(128), new byte[128], -1);
         assertThat(segment.allocation(new Command.Allocate(1, longest, new byte[6], null, null, 0, Attachment.NONE))
-                        .owner())
+                        .holder())
                 .isEqualTo(longest);
     }
 

@@ -101,7 +101,7 @@ class LeaseTest {
         assertThat(renewed.renewedAtMillis()).isEqualTo(segment.clock);
         assertThat(renewed.allocatedAtMillis()).isEqualTo(first.allocatedAtMillis());
         assertThat(renewed.commandId()).isEqualTo(first.commandId());
-        assertThat(renewed.causalLength()).isEqualTo(first.causalLength());
+        assertThat(renewed.generation()).isEqualTo(first.generation());
         assertThat(renewed.seq()).isEqualTo(segment.seq);
 
         Accepted shorter = segment.accepted(renew(PLAIN, "a", 5));
@@ -231,7 +231,7 @@ class LeaseTest {
         assertThat(segment.expireDue()).extracting(Allocation::unit).containsExactly(lease.unit());
         assertThat(segment.expireDue()).isEmpty();
         segment.rejected(renew(PLAIN, "a", 60), Reason.NO_SUCH_ALLOCATION);
-        assertThat(segment.allocation(allocate(PLAIN, "b")).causalLength()).isEqualTo(3);
+        assertThat(segment.allocation(allocate(PLAIN, "b")).generation()).isEqualTo(3);
     }
 
     @Test
@@ -264,7 +264,7 @@ class LeaseTest {
         Allocation lease = segment.allocation(lease(PLAIN, "a", 60));
         segment.accepted(release(PLAIN, "a"));
         segment.accepted(new Command.Allocate(
-                PLAIN, lease.owner(), TestSegment.NO_MAC, lease.prefix(), AllocType.PERMANENT, 0, Attachment.NONE));
+                PLAIN, lease.holder(), TestSegment.NO_MAC, lease.prefix(), AllocType.PERMANENT, 0, Attachment.NONE));
         segment.pass(600);
         assertThat(segment.expireDue()).isEmpty();
         assertThat(segment.accepted(new Command.Expire(PLAIN, new long[] {lease.unit()}))
@@ -314,7 +314,7 @@ class LeaseTest {
         segment.pass(60);
         Allocation next = segment.allocation(lease(3, "c", 60));
         assertThat(next.prefix()).isEqualTo(first.prefix());
-        assertThat(next.causalLength()).isGreaterThan(first.causalLength());
+        assertThat(next.generation()).isGreaterThan(first.generation());
         segment.rejected(renew(3, "a", 60), Reason.NO_SUCH_ALLOCATION);
         assertThat(segment.expireDue()).isEmpty();
     }
@@ -345,8 +345,8 @@ class LeaseTest {
         Allocation first = segment.allocation(lease(PLAIN, "a", 60));
         segment.rejected(exactly(PLAIN, "b", first.prefix()), Reason.ADDRESS_TAKEN);
         segment.pass(90);
-        assertThat(segment.allocation(exactly(PLAIN, "b", first.prefix())).causalLength())
-                .isGreaterThan(first.causalLength());
+        assertThat(segment.allocation(exactly(PLAIN, "b", first.prefix())).generation())
+                .isGreaterThan(first.generation());
         assertThat(segment.allocation(allocate(PLAIN, "a")).prefix()).isNotEqualTo(first.prefix());
     }
 }

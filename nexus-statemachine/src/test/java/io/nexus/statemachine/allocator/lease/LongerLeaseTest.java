@@ -107,14 +107,14 @@ class LongerLeaseTest {
         left.pass(300);
         Orphan there = renewed(left, 3_600, "bng-1");
         segment.pass(400);
-        int generation = adopted(there).causalLength();
+        int generation = adopted(there).generation();
         assertThat(generation).isEqualTo(3);
         segment.restart();
         segment.rejected(99, new Command.Release(1, WALTER, null, 1, ""), Reason.GENERATION_CHANGED);
         segment.accepted(97, new Command.Renew(1, WALTER, 3_600, generation, Attachment.NONE));
         segment.accepted(98, new Command.Release(1, WALTER, null, generation, ""));
         assertThat(segment.allocation(96, exactly(1, "next", address("10.0.0.5")))
-                        .causalLength())
+                        .generation())
                 .isGreaterThan(generation);
     }
 

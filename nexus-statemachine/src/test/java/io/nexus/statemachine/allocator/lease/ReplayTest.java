@@ -228,11 +228,11 @@ class ReplayTest {
         Allocation first = segment.allocation(allocate(POOL, "a"));
         segment.accepted(release(POOL, "a"));
         Allocation second = segment.allocation(allocate(POOL, "a"));
-        Command late = releaseOf("a", first.causalLength());
+        Command late = releaseOf("a", first.generation());
         Outcome.Rejected answer = segment.rejected(RELEASE, late, Reason.GENERATION_CHANGED);
 
         assertThat(segment.rejected(RELEASE, late, Reason.GENERATION_CHANGED)).isEqualTo(answer);
-        segment.accepted(releaseOf("a", second.causalLength()));
+        segment.accepted(releaseOf("a", second.generation()));
         assertThat(segment.rejected(RELEASE, late, Reason.GENERATION_CHANGED))
                 .as("also when nothing is held any more")
                 .isEqualTo(answer);
@@ -243,11 +243,11 @@ class ReplayTest {
     @Test
     void release_ofItsGeneration_frees_andIsRepeated() {
         Allocation held = segment.allocation(allocate(POOL, "a"));
-        Command release = releaseOf("a", held.causalLength());
+        Command release = releaseOf("a", held.generation());
         segment.accepted(RELEASE, release);
         segment.accepted(allocate(POOL, "a"));
-        assertThat(segment.accepted(RELEASE, release).allocations().get(0).causalLength())
-                .isEqualTo(held.causalLength());
+        assertThat(segment.accepted(RELEASE, release).allocations().get(0).generation())
+                .isEqualTo(held.generation());
     }
 
     @Test
@@ -257,8 +257,8 @@ class ReplayTest {
         Allocation second = segment.allocation(lease(POOL, "a", 60));
         Identity owner = Identity.of("a");
         segment.rejected(
-                new Command.Renew(POOL, owner, 600, first.causalLength(), Attachment.NONE), Reason.GENERATION_CHANGED);
-        assertThat(segment.allocation(new Command.Renew(POOL, owner, 60, second.causalLength(), Attachment.NONE))
+                new Command.Renew(POOL, owner, 600, first.generation(), Attachment.NONE), Reason.GENERATION_CHANGED);
+        assertThat(segment.allocation(new Command.Renew(POOL, owner, 60, second.generation(), Attachment.NONE))
                         .expiresAtMillis())
                 .isEqualTo(second.expiresAtMillis());
         segment.rejected(new Command.Renew(POOL, Identity.of("b"), 60, 1, Attachment.NONE), Reason.NO_SUCH_ALLOCATION);
@@ -274,14 +274,14 @@ class ReplayTest {
     void release_fromAGatewayThatTheOwnerHasLeft_freesNothing_howeverLateAndOften() {
         Allocation first = segment.allocation(at("bng-1"));
         Allocation moved = segment.allocation(at("bng-2"));
-        assertThat(moved.causalLength()).isEqualTo(first.causalLength());
-        Command late = releaseFrom("bng-1", first.causalLength());
+        assertThat(moved.generation()).isEqualTo(first.generation());
+        Command late = releaseFrom("bng-1", first.generation());
         Outcome.Rejected answer = segment.rejected(RELEASE, late, Reason.NO_SUCH_ALLOCATION);
         segment.rejected(new Command.Decline(POOL, Identity.of("a"), null, 0, "bng-1"), Reason.NO_SUCH_ALLOCATION);
 
         segment.accepted(OTHER, releaseFrom("bng-2", 0));
         assertThat(segment.rejected(RELEASE, late, Reason.NO_SUCH_ALLOCATION)).isEqualTo(answer);
-        segment.rejected(RELEASE, releaseFrom("bng-2", first.causalLength()), Reason.REQUEST_ID_REUSED);
+        segment.rejected(RELEASE, releaseFrom("bng-2", first.generation()), Reason.REQUEST_ID_REUSED);
     }
 
     @Test

@@ -162,8 +162,8 @@ class AdoptionTest extends AdoptionFixture {
                 .containsExactlyInAnyOrder(
                         "walter 0 100 SUPERSEDED", "thief 100 800 RELEASED", "anna 0 600 SUPERSEDED");
         assertThat(row()).isEqualTo(new RecoveryRow(2, true, 0, 0, 0, 0));
-        assertThat(segment.allocation(exactly(1, "next", quiet.prefix())).causalLength())
-                .isGreaterThan(quiet.causalLength());
+        assertThat(segment.allocation(exactly(1, "next", quiet.prefix())).generation())
+                .isGreaterThan(quiet.generation());
         segment.audit();
     }
 
@@ -193,8 +193,8 @@ class AdoptionTest extends AdoptionFixture {
         few.accepted(new Command.ReleaseGateway(1, "bng-1", 0, Command.ReleaseGateway.UNDIVIDED));
         few.accepted(begin(true));
         assertThat(few.accepted(adopt(true, orphan(lost))).allocations())
-                .extracting(Allocation::owner)
-                .containsExactly(lost.owner());
+                .extracting(Allocation::holder)
+                .containsExactly(lost.holder());
     }
 
     @Test
@@ -202,14 +202,14 @@ class AdoptionTest extends AdoptionFixture {
         left.allocation(allocate(1, "x"));
         left.accepted(release(1, "x"));
         Allocation lost = left.allocation(lease(1, "walter", 3_600));
-        assertThat(lost.causalLength()).isGreaterThan(1);
+        assertThat(lost.generation()).isGreaterThan(1);
         segment.accepted(begin(true));
         Allocation again =
                 segment.accepted(adopt(true, orphan(lost))).allocations().get(0);
         assertThat(again.prefix()).isEqualTo(lost.prefix());
-        assertThat(again.owner()).isEqualTo(lost.owner());
+        assertThat(again.holder()).isEqualTo(lost.holder());
         assertThat(again.expiresAtMillis()).isEqualTo(lost.expiresAtMillis());
-        assertThat(again.causalLength()).isEqualTo(lost.causalLength());
+        assertThat(again.generation()).isEqualTo(lost.generation());
         assertThat(segment.allocation(lease(1, "walter", 3_600)).prefix()).isEqualTo(lost.prefix());
         assertThat(row()).isEqualTo(new RecoveryRow(2, true, 1, 0, 0, 0));
         segment.restart();
@@ -224,8 +224,8 @@ class AdoptionTest extends AdoptionFixture {
         Allocation here = segment.allocation(exactly(1, "anna", address("10.0.0.5")));
         segment.accepted(begin(true));
         assertThat(segment.accepted(adopt(true, orphan(lost))).allocations())
-                .extracting(Allocation::prefix, Allocation::owner)
-                .containsExactly(tuple(here.prefix(), here.owner()));
+                .extracting(Allocation::prefix, Allocation::holder)
+                .containsExactly(tuple(here.prefix(), here.holder()));
         assertThat(row()).isEqualTo(new RecoveryRow(2, true, 0, 0, 1, 0));
     }
 
@@ -236,8 +236,8 @@ class AdoptionTest extends AdoptionFixture {
         Allocation instead = segment.allocation(exactly(1, "walter", address("10.0.0.9")));
         segment.accepted(begin(true));
         assertThat(segment.accepted(adopt(true, orphan(lost))).allocations())
-                .extracting(Allocation::prefix, Allocation::owner)
-                .containsExactly(tuple(instead.prefix(), instead.owner()));
+                .extracting(Allocation::prefix, Allocation::holder)
+                .containsExactly(tuple(instead.prefix(), instead.holder()));
         assertThat(row()).isEqualTo(new RecoveryRow(2, true, 0, 1, 0, 0));
         segment.pass(10);
         assertThat(segment.accepted(new Command.AdoptOrphans(0, List.of(orphan(lost)), false))

@@ -127,11 +127,11 @@ public final class Backed {
 
     private static String text(UnitRow row) {
         if (row instanceof FormerRow left) {
-            return left.kind() + " " + text(left.owner()) + " " + left.causalLength() + " " + left.endedAtMillis() + " "
+            return left.kind() + " " + text(left.holder()) + " " + left.generation() + " " + left.endedAtMillis() + " "
                     + left.heldMillis() + " " + left.restMillis();
         }
         AllocationRow held = (AllocationRow) row;
-        return held.type() + " " + text(held.owner()) + " " + held.causalLength() + " " + held.commandId() + " "
+        return held.type() + " " + text(held.holder()) + " " + held.generation() + " " + held.commandId() + " "
                 + Arrays.toString(held.mac()) + " " + held.allocatedAtMillis() + " " + held.renewedAtMillis()
                 + " " + held.expiresAtMillis() + " " + held.stage() + " " + held.attachment();
     }

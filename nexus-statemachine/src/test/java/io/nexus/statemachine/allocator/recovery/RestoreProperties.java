@@ -113,7 +113,7 @@ class RestoreProperties {
             Map<String, UnitRow> held = held(target);
             leftOut[0] += backed.into(target, 8).size();
             Map<String, UnitRow> after = held(target);
-            held.forEach((key, row) -> assertThat(after.get(key).owner()).isEqualTo(row.owner()));
+            held.forEach((key, row) -> assertThat(after.get(key).holder()).isEqualTo(row.holder()));
             target.audit();
             target.restart();
             use(target, commands, 20);

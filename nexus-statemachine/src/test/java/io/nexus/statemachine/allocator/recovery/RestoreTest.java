@@ -88,7 +88,7 @@ class RestoreTest {
         Allocation second = source.allocation(allocate(1, "walter"));
         source.accepted(release(1, "walter"));
         assertThat(backed().into(target, 7)).isEmpty();
-        assertThat(target.allocation(allocate(1, "walter")).causalLength()).isGreaterThan(second.causalLength());
+        assertThat(target.allocation(allocate(1, "walter")).generation()).isGreaterThan(second.generation());
     }
 
     @Test
@@ -218,7 +218,7 @@ class RestoreTest {
         target.rejected(allocate(1, "newcomer"), Reason.SEGMENT_RECOVERING);
         target.restart();
         assertThat(backed.into(target, 7)).isEmpty();
-        assertThat(target.allocation(allocate(1, "walter")).causalLength()).isEqualTo(1);
+        assertThat(target.allocation(allocate(1, "walter")).generation()).isEqualTo(1);
         target.allocation(allocate(1, "newcomer"));
     }
 

@@ -101,8 +101,8 @@ class UnsettledSegmentTest extends AdoptionFixture {
         segment.accepted(begin(true));
         segment.rejected(end, Reason.SEGMENT_RECOVERING);
         assertThat(segment.accepted(adopt(true, orphan(lost))).allocations())
-                .extracting(Allocation::prefix, Allocation::owner)
-                .containsExactly(tuple(lost.prefix(), lost.owner()));
+                .extracting(Allocation::prefix, Allocation::holder)
+                .containsExactly(tuple(lost.prefix(), lost.holder()));
         segment.restart();
         segment.rejected(end, Reason.POOL_IN_USE);
         segment.accepted(release(1, "walter"));

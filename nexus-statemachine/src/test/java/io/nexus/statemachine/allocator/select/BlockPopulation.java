@@ -230,7 +230,7 @@ final class BlockPopulation {
         for (Outcome outcome : segment.applyUnchecked(List.copyOf(batch)).outcomes()) {
             assertThat(outcome).isNotInstanceOf(Outcome.Rejected.class);
             if (outcome instanceof Outcome.Accepted accepted) {
-                accepted.allocations().forEach(lease -> addresses.put(lease.owner(), lease.prefix()));
+                accepted.allocations().forEach(lease -> addresses.put(lease.holder(), lease.prefix()));
             }
         }
         batch.clear();

@@ -45,7 +45,7 @@ class HistoryTest {
             HistoryRow row = HistoryRow.decode(value);
             long from = RowKeys.endedAtMillis(key) - row.heldMillis() - TestSegment.START;
             long to = RowKeys.endedAtMillis(key) - TestSegment.START;
-            lines.add(row.owner().subscriber() + " " + from / 1000 + "-" + to / 1000 + " " + row.reason());
+            lines.add(row.holder().subscriber() + " " + from / 1000 + "-" + to / 1000 + " " + row.reason());
         });
         return lines;
     }

@@ -61,7 +61,7 @@ final class OutageGraceTest {
         segment.rejected(lease(1, "newcomer", 10), Reason.POOL_EXHAUSTED);
         segment.rejected(exactly(1, "newcomer", before.prefix()), Reason.ADDRESS_TAKEN);
         assertThat(run(99)).isEmpty();
-        assertThat(segment.allocation(renew(1, "anna", 10)).causalLength()).isEqualTo(before.causalLength());
+        assertThat(segment.allocation(renew(1, "anna", 10)).generation()).isEqualTo(before.generation());
     }
 
     @Test
