@@ -35,7 +35,7 @@ public class RowCodecBench {
             Stage.ACTIVE,
             Attachment.NONE,
             START_MILLIS,
-            AllocationRow.remainingMillis(START_MILLIS + 1_000, START_MILLIS + 3_600_000),
+            3_599_000,
             LeaseUsage.NONE);
     private final byte[] bytes = row.encode();
 

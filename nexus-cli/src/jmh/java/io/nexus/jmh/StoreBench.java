@@ -106,7 +106,7 @@ public class StoreBench {
                             Stage.ACTIVE,
                             new Attachment("bng-" + unit % 8, "line-" + unit),
                             START_MILLIS,
-                            AllocationRow.remainingMillis(START_MILLIS, 0),
+                            0,
                             LeaseUsage.NONE)
                     .encode();
             updates.add(new RowUpdate(RowKeys.allocation(1, unit), null, row));
