@@ -14,8 +14,7 @@ import java.util.regex.Pattern;
 
 /**
  * The peer-port addresses of the nodes that bootstrap a cluster together. Every node derives the same list, whether its
- * configuration names all nodes or only the others. This record is stable API, because {@code NodeConfig}
- * returns it.
+ * configuration names all nodes or only the others.
  *
  * @param self this node's advertised peer address
  * @param all the sorted addresses, including this node's

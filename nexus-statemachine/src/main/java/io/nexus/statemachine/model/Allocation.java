@@ -5,12 +5,12 @@ package io.nexus.statemachine.model;
  *
  * @param instance the pool instance
  * @param unit the index of the prefix in the pool, 0 to 2^32-1
- * @param holder the holder of the address
+ * @param holder the subscriber that holds the address
  * @param mac six octets, or empty
  * @param allocatedAtMillis the time of the allocation
  * @param renewedAtMillis the time of the last renewal; equal to {@code allocatedAtMillis} before the first one
  * @param expiresAtMillis the deadline of the lease or offer; 0 for a permanent allocation, or while its BNG synchronizes
- * @param generation the allocation generation, an odd number that distinguishes successive allocations of the address
+ * @param generation an odd number that distinguishes successive allocations of the address
  * @param incarnation the segment's incarnation at the last change
  * @param seq the sequence number of the change set that last changed the allocation
  * @param commandId the id of the command that created the allocation

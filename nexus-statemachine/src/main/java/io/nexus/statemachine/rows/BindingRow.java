@@ -7,8 +7,8 @@ import io.nexus.statemachine.model.Allocation;
 import java.nio.ByteBuffer;
 
 /**
- * Value of a GROUP_BINDING row in a pool group's home segment. It binds a holder to an allocation in another segment, and stores
- * that allocation as it was when the holder claimed it.
+ * Value of a GROUP_BINDING row in a pool group's home segment. It binds a holder to an allocation in another segment, and
+ * stores that allocation as it was when the holder claimed it.
  *
  * <pre>
  * +---------+---------------------------------------------+

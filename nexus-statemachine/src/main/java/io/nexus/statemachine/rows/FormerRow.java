@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * @param holder the previous holder
- * @param generation the ended allocation's causal length plus one, which is even
+ * @param generation the ended allocation's generation plus one, which is even
  * @param incarnation the stream incarnation in which the allocation ended
  * @param seq the seq of the change set that ended the allocation
  * @param heldMillis the hold time, during which the previous holder has priority
