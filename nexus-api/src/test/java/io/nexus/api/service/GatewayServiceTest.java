@@ -31,7 +31,7 @@ final class GatewayServiceTest {
             String cidr = "10.0." + i + ".0/24";
             cluster.pools
                     .create(
-                            new Requests.NewPool("p" + i, cidr, 0, "", List.of(), List.of(), "", 900, Map.of()),
+                            NewPools.of("p" + i, cidr, 0, "", List.of(), List.of(), "", 900, Map.of()),
                             "",
                             Idempotency.NONE,
                             LocalCluster.deadline())
@@ -54,7 +54,7 @@ final class GatewayServiceTest {
     void renewalOfTwoHoldings_underOneRequestId_movesBoth() {
         cluster.pools
                 .create(
-                        new Requests.NewPool("p", "10.0.0.0/24", 0, "", List.of(), List.of(), "", 900, Map.of()),
+                        NewPools.of("p", "10.0.0.0/24", 0, "", List.of(), List.of(), "", 900, Map.of()),
                         "",
                         Idempotency.NONE,
                         LocalCluster.deadline())
