@@ -14,22 +14,21 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Finds <em>printed links</em>: the pages and sections of the manual that the sources, configuration files and scripts name. */
-public final class PrintedLinks {
+final class PrintedLinks {
     /** A path with an optional anchor, or a quoted heading with its page. */
     private static final Pattern LINK =
             Pattern.compile("(?:([\"'])([A-Z][\\w' -]+)\\1 in )?\\b(docs/[\\w/.-]+\\.(?:md|json)(?:#[\\w-]+)?)");
 
-    private PrintedLinks() {}
+    /** A module can lie inside another one, as nexus-api/server does. */
+    private static final int MODULE_DEPTH = 2;
 
-    /** Prints the links of the source tree in the given directory, for {@code scripts/pin-release}. */
-    public static void main(String[] args) throws IOException {
-        inTree(Path.of(args[0])).forEach(System.out::println);
-    }
+    private PrintedLinks() {}
 
     static Set<String> inTree(Path root) throws IOException {
         List<Path> directories = new ArrayList<>(List.of(root.resolve("conf"), root.resolve("scripts")));
-        try (Stream<Path> modules = Files.list(root)) {
-            modules.map(module -> module.resolve("src"))
+        try (Stream<Path> modules = Files.walk(root, MODULE_DEPTH)) {
+            modules.filter(module -> Files.exists(module.resolve("pom.xml")))
+                    .map(module -> module.resolve("src"))
                     .filter(Files::isDirectory)
                     .forEach(directories::add);
         }
