@@ -5,7 +5,6 @@ import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Reclaim;
 import io.nexus.statemachine.model.Attachment;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
 
@@ -27,9 +26,7 @@ record ClaimRejections(CommandScript script) {
         script.accept(new Command.ReleaseGateway(POOL, "bng-2", 0, Command.ReleaseGateway.UNDIVIDED));
         script.accept(allocate(Identity.of("bob"), ""));
         script.reject(new Reclaim(allocate(ANN, "bng-2"), 0, script.nowMillis() / 1_000));
-        if (HighestLevels.CLUSTER >= FeatureLevel.LEVEL_5) {
-            redialOnARestoredPermanentAddress();
-        }
+        redialOnARestoredPermanentAddress();
     }
 
     private void redialOnARestoredPermanentAddress() {

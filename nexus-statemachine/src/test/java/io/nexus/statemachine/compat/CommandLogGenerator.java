@@ -28,9 +28,7 @@ public final class CommandLogGenerator {
     static List<CommandLog> logs() {
         List<CommandLog> logs = new ArrayList<>();
         SeededWorkload.ALL.stream().flatMap(SeededWorkload::logs).forEach(logs::add);
-        if (HighestLevels.CLUSTER >= FeatureLevel.LEVEL_4) {
-            SeededWorkload.WITH_CLAIMS.stream().flatMap(SeededWorkload::logs).forEach(logs::add);
-        }
+        SeededWorkload.WITH_CLAIMS.stream().flatMap(SeededWorkload::logs).forEach(logs::add);
         LoginScenarios.logs().forEach(logs::add);
         ReportScenarios.logs().forEach(logs::add);
         TimingScenarios.logs().forEach(logs::add);
@@ -39,16 +37,14 @@ public final class CommandLogGenerator {
         LearningScenarios.logs().forEach(logs::add);
         RestoreScenarios.logs().forEach(logs::add);
         SimilarLineScenarios.logs().forEach(logs::add);
-        if (HighestLevels.CLUSTER >= FeatureLevel.LEVEL_4) {
-            logs.addAll(level4Logs());
-        }
+        logs.addAll(claimAndTableLogs());
         logs.addAll(scriptedLogs());
         logs.addAll(rejectionLogs());
         return logs;
     }
 
-    /** Returns the scenarios and scripts for the rules that need feature level 4, such as claims, tables and listings. */
-    private static List<CommandLog> level4Logs() {
+    /** Returns the scenarios and scripts for claims, session tables and listings. */
+    private static List<CommandLog> claimAndTableLogs() {
         List<CommandLog> logs = new ArrayList<>();
         ClaimGrantScenarios.logs().forEach(logs::add);
         ClaimReleaseScenarios.logs().forEach(logs::add);
@@ -91,18 +87,15 @@ public final class CommandLogGenerator {
 
     /** Returns logs that store every rejection text, except those of size limits that a released log has reached. */
     static List<CommandLog> rejectionLogs() {
-        List<CommandLog> logs = new ArrayList<>(List.of(
+        return List.of(
                 segmentScript("segment-rejections", script -> new SegmentRejections(script).run()),
                 blockLog(),
                 metaScript("membership-rejections", script -> new MembershipRejections(script).run()),
                 metaScript("catalogue-rejections", script -> new CatalogueRejections(script).run()),
                 metaScript("credential-rejections", script -> new CredentialRejections(script).run()),
-                metaScript("grants", script -> new GrantScript(script).run())));
-        if (HighestLevels.CLUSTER >= FeatureLevel.LEVEL_4) {
-            logs.add(segmentScript("claim-rejections", script -> new ClaimRejections(script).run()));
-            logs.add(metaScript("bound-credentials", script -> new GrantScript(script).bindToGateways()));
-        }
-        return logs;
+                metaScript("grants", script -> new GrantScript(script).run()),
+                segmentScript("claim-rejections", script -> new ClaimRejections(script).run()),
+                metaScript("bound-credentials", script -> new GrantScript(script).bindToGateways()));
     }
 
     static CommandLog blockLog() {

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 class CommandLogGeneratorTest {
     private static final List<CommandLog> LOGS = CommandLogGenerator.logs();
 
-    /** {@link ReleasedCommandLogTest} checks the lower levels. */
+    /**
+     * Checks the newest level that has a command, which is below {@link FeatureLevel#HIGHEST} until that level gets its first one.
+     * {@link ReleasedCommandLogTest} checks the lower levels.
+     */
     @Test
     void logs_holdEveryCommandFormOfTheNewestLevel() throws Exception {
         List<Command> generated =

@@ -2,6 +2,7 @@ package io.nexus.statemachine.compat;
 
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ExpiryCommand;
+import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.ExpiryLimits;
@@ -34,6 +35,7 @@ public final class HighestLevels {
             false,
             List.of()));
     static final int REPORT = acceptedBy(level -> new ReportTiming(0, 0, false, level));
+    static final int SYNC = acceptedBy(level -> new SyncCommand.Call("bng", 0, 0, List.of(), null, level));
     static final int EXPIRY = acceptedBy(level -> new ExpiryLimits(0, 0, level, false));
 
     private HighestLevels() {}

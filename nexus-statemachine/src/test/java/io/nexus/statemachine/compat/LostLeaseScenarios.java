@@ -65,8 +65,7 @@ final class LostLeaseScenarios {
         s.script()
                 .acceptMany(
                         LearningRow.BNGS_MAX / 2,
-                        i -> new SyncCommand.Call(
-                                "b" + i, 0, 1, List.of(pool.instance()), null, HighestLevels.CLUSTER));
+                        i -> new SyncCommand.Call("b" + i, 0, 1, List.of(pool.instance()), null, HighestLevels.SYNC));
         RadiusSession jane = pool.radiusSession();
         jane.logIn();
         jane.bng = RadiusSession.BNG_2;

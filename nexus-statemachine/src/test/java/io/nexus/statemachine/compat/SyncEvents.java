@@ -87,7 +87,7 @@ record SyncEvents(CommandScript script, Choices choose, WorkloadPool pool, List<
 
     private Outcome call(String gateway, SyncCommand.Page page) {
         return script.apply(new SyncCommand.Call(
-                gateway, 0, choose.oneIn(15) ? 2 : 1, List.of(pool.instance()), page, HighestLevels.CLUSTER));
+                gateway, 0, choose.oneIn(15) ? 2 : 1, List.of(pool.instance()), page, HighestLevels.SYNC));
     }
 
     private Reclaim listed(Allocation grant, String gateway) {

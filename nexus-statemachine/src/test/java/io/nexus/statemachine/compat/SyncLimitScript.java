@@ -83,6 +83,6 @@ final class SyncLimitScript {
     }
 
     private static Command call(String gateway, long tenant) {
-        return new SyncCommand.Call(gateway, tenant, 1, List.of(), null, HighestLevels.CLUSTER);
+        return new SyncCommand.Call(gateway, tenant, 1, List.of(), null, HighestLevels.SYNC);
     }
 }

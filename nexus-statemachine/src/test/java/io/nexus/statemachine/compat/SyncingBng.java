@@ -71,7 +71,7 @@ final class SyncingBng {
                                 i % 2 == 0 ? process + 1 : process,
                                 pools(),
                                 null,
-                                HighestLevels.CLUSTER));
+                                HighestLevels.SYNC));
     }
 
     private void send(int number, boolean isLast, List<Prefix> asked, ApiSession... sessions) {
@@ -82,7 +82,7 @@ final class SyncingBng {
     }
 
     private Command command(SyncCommand.Page page) {
-        return new SyncCommand.Call(gateway, tenant, process, pools(), page, HighestLevels.CLUSTER);
+        return new SyncCommand.Call(gateway, tenant, process, pools(), page, HighestLevels.SYNC);
     }
 
     private List<Integer> pools() {
