@@ -1,6 +1,7 @@
 package io.nexus.cli.compat;
 
 import io.nexus.cli.system.Release;
+import io.nexus.statemachine.model.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,11 @@ record Fixtures(Path directory) {
 
     static List<Fixtures> all() {
         return Release.all().stream().map(Fixtures::of).toList();
+    }
+
+    static Fixtures newest() {
+        List<Fixtures> all = all();
+        return all.get(all.size() - 1);
     }
 
     static List<Fixtures> fromLevel2() {
@@ -43,6 +49,11 @@ record Fixtures(Path directory) {
 
     static Fixtures of(Release release) {
         return new Fixtures(Path.of("src", "test", "fixtures", release.commit()));
+    }
+
+    /** True if this version accepts writes at the release's feature level, before the upgrade is finalized. */
+    boolean isServed() {
+        return fromLevel(FeatureLevel.LOWEST_SERVED).contains(this);
     }
 
     boolean hasLevel3() {

@@ -22,7 +22,7 @@ record SecurityFiles(Path directory) {
         }
         requireOffline("cert", "revoke", "stolen");
         Files.writeString(key("bng"), caller.requireCommand("nexus key create bng --role bng --pool homes"));
-        Files.writeString(key("south"), caller.requireCommand("nexus key create south --role bng --gateway south"));
+        Files.writeString(key("south"), caller.requireCommand("nexus key create south --role bng --bng south"));
         Files.writeString(key("timer"), caller.requireCommand("nexus key create timer --role listing"));
         Files.writeString(key("leaked"), caller.requireCommand("nexus key create leaked --role bng"));
         caller.requireCommand("nexus key revoke leaked");

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * One part of the stable interface, as sorted lines of text. Each line states one fact that a caller may rely on, so a
@@ -36,6 +37,12 @@ final class Surface {
 
     Surface require(String owner, String demand) {
         return add(owner).add(owner + REQUIRES + demand);
+    }
+
+    Surface without(Predicate<String> isDropped) {
+        Surface rest = new Surface();
+        lines.stream().filter(isDropped.negate()).forEach(rest::add);
+        return rest;
     }
 
     SortedSet<String> lines() {

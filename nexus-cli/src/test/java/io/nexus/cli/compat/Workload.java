@@ -52,8 +52,8 @@ final class Workload {
             nexus pool create shared --cidr 100.70.0.0/26 --all-addresses --block-length 28 --ttl LIFETIME TERMS
             nexus pool create shared6 --cidr 2001:db8:2::/48 --prefix-length 56 --block-length 52 TERMS
             nexus pool create paused --cidr 100.71.0.0/26 --all-addresses --block-length 28 TERMS
-            nexus block bind 100.70.0.32/28 --pool shared --gateway bng-4
-            nexus block bind 100.70.0.0/28 --pool shared --gateway bng-4
+            nexus block bind 100.70.0.32/28 --pool shared --bng bng-4
+            nexus block bind 100.70.0.0/28 --pool shared --bng bng-4
             POST /allocate {"subscriber_id":"pam","pool_id":"shared6","gateway_id":"bng-4"}
             nexus isp set block --realm block.example --pool shared
             nexus pool create quiet --cidr 100.72.0.0/28 --all-addresses --ttl 1800 TERMS
@@ -67,7 +67,7 @@ final class Workload {
             nexus isp set relearnt --realm relearnt.example --pool relearnt
             nexus pool create listed --cidr 100.77.0.0/28 --all-addresses --policy lowest --ttl LIFETIME TERMS
             nexus isp set listed --realm listed.example --pool listed
-            nexus key create north --role bng --gateway north
+            nexus key create north --role bng --bng north
             """;
 
     private static final String LATER_WRITES = """
