@@ -81,16 +81,35 @@ final class Answers {
         Files.write(file, lines);
     }
 
-    /** Repeats each recorded request, and describes every value that differs. */
+    /** Returns the recorded answers, each with its request. */
+    static List<JsonNode> read(Path file) throws IOException {
+        return JSON.readerFor(JsonNode.class)
+                .<JsonNode>readValues(Files.readString(file))
+                .readAll();
+    }
+
+    /** Returns the answers to the requests that precede the first write. Those requests change nothing, so they can be repeated. */
+    static List<JsonNode> beforeFirstWrite(Path file) throws IOException {
+        return read(file).stream()
+                .takeWhile(answer -> !requestOf(answer).startsWith("POST "))
+                .toList();
+    }
+
+    static String requestOf(JsonNode answer) {
+        return answer.get("request").asText();
+    }
+
     static List<String> differences(Caller caller, Path file) throws IOException, InterruptedException {
-        List<String> lines = Files.readAllLines(file);
-        if (lines.isEmpty()) {
-            throw new IOException(file + " has no answers");
-        }
+        return differences(caller, read(file));
+    }
+
+    /** Repeats each recorded request, and describes every value that differs. Each description starts with its request. */
+    static List<String> differences(Caller caller, List<JsonNode> answers) throws IOException, InterruptedException {
+        assertThat(answers).as("recorded answers").isNotEmpty();
         List<String> differences = new ArrayList<>();
-        for (String line : lines) {
-            JsonNode recorded = withCorrectedInterval(JSON.readTree(line));
-            String request = recorded.get("request").asText();
+        for (JsonNode answer : answers) {
+            JsonNode recorded = withCorrectedInterval(answer);
+            String request = requestOf(recorded);
             ObjectNode current = ask(caller, request);
             if (!recorded.at("/body/0/asked").isEmpty()
                     && current.at("/body/0/asked") instanceof ArrayNode asked

@@ -11,7 +11,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,12 +75,7 @@ final class Caller {
                 .until(() -> send("GET /lookup?subscriber_id=nobody&owner=true").status() == 200);
     }
 
-    /** Restores a backup, and ends the pools' wait for accounting reports. */
-    void restoreAndResume(Path backup, Path conflicts) {
-        requireCommand("nexus restore --conflicts", conflicts, backup);
-        resumeAllPools();
-    }
-
+    /** Ends the wait of the restored pools for accounting reports. */
     void resumeAllPools() {
         assertThat(requireCommand("nexus pool resume --all --complete --accept-risk"))
                 .startsWith("resumed ");

@@ -57,8 +57,8 @@ final class EmbeddedNode implements AutoCloseable {
     }
 
     /**
-     * Waits until the segments have recorded that their time is behind, which adds a warning to their history. From feature
-     * level 3 on, a node continues from its last log entry if that is more than seven days old.
+     * Waits until the segments have recorded that their time is behind, which adds a warning to their history. A node
+     * continues from its last log entry if that is more than seven days old, but records this only at a feature level that it serves.
      */
     void awaitUnconfirmedClock() {
         await().atMost(TIMEOUT).until(() -> internals().clockOffsets().min().orElse(0) > 0);
@@ -69,6 +69,16 @@ final class EmbeddedNode implements AutoCloseable {
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> caller.require("nexus clock confirm " + LocalDate.now(ZoneOffset.UTC)));
         await().atMost(TIMEOUT).until(() -> internals().clockOffsets().allMatch(offset -> offset == 0));
+    }
+
+    /**
+     * Restores a backup, and resumes its pools after the suspicions that have run out since the backup have ended. Such an end
+     * leaves a hold only if the pool no longer learns, so the answers would otherwise depend on which of the two comes first.
+     */
+    void restoreAndResume(Path backup, Path conflicts) {
+        caller.requireCommand("nexus restore --conflicts", conflicts, backup);
+        await().atMost(TIMEOUT).until(() -> !internals().hasOverdueSuspect());
+        caller.resumeAllPools();
     }
 
     Caller caller() {

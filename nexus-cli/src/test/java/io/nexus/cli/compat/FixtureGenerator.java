@@ -222,7 +222,7 @@ public final class FixtureGenerator {
         }
         for (String backup : new String[] {"full", "incremental"}) {
             try (EmbeddedNode node = EmbeddedNode.single(work.resolve(backup))) {
-                node.caller().restoreAndResume(fixtures.backup(backup), work.resolve("conflicts.csv"));
+                node.restoreAndResume(fixtures.backup(backup), work.resolve("conflicts.csv"));
                 Answers.record(node.caller(), questions(List.of()), SET_BY_A_RESTORE, fixtures.answers(backup));
             }
         }

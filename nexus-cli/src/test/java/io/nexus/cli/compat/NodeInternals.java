@@ -7,9 +7,14 @@ import io.nexus.api.node.RaftSubsystem;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.directory.StorePoolDirectory;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.ClockRow;
+import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.rows.UnitRow;
 import io.nexus.statemachine.storage.NodeStore;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
@@ -33,6 +38,20 @@ record NodeInternals(NexusNode node) {
         return pools().all().stream()
                 .mapToLong(pool ->
                         ClockRow.decode(row(pool.segment(), RowKeys.clock())).offsetMillis());
+    }
+
+    /** True if the suspicion of some address has run out, and no round of expiry has ended it yet. */
+    boolean hasOverdueSuspect() {
+        NodeStore store = field("base.store", NodeStore.class);
+        List<UnitRow> rows = new ArrayList<>();
+        for (PoolEntry pool : pools().all()) {
+            store.segment(pool.segment())
+                    .scan(RowKeys.allocationsOf(pool.instance()), (key, value) -> rows.add(UnitRow.decode(value)));
+        }
+        return rows.stream()
+                .anyMatch(row -> row instanceof FormerRow former
+                        && former.suspicion() != null
+                        && former.dueAtMillis() <= System.currentTimeMillis());
     }
 
     /** Commits a command through the segment's Raft log. */

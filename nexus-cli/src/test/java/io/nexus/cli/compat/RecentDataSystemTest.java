@@ -29,10 +29,12 @@ class RecentDataSystemTest {
         Instant time = Instant.parse(Files.readString(release.recentTime()).strip());
         NodePorts ports = NodePorts.free();
         try (ShiftedNode node = new ShiftedNode(Path.of(System.getProperty("nexus.launcher")), data, ports, time)) {
-            assertThat(Answers.differences(node.caller(), release.answers("recent")))
+            assertThat(Answers.differences(node.caller(), Answers.beforeFirstWrite(release.answers("recent"))))
                     .isEmpty();
 
             node.caller().require("nexus upgrade finalize");
+            assertThat(Answers.differences(node.caller(), release.answers("recent")))
+                    .isEmpty();
             assertThat(routesFromTheReleasedScript(release, ports))
                     .contains("route 100.70.0.0/28 blackhole;", "route 2001:db8:2::/52 blackhole;")
                     .as("routes without the resting and the paused block")

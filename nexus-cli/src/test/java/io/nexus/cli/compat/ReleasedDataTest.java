@@ -6,9 +6,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +17,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The current code opens what a release stored, and answers as that release did. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES) // a recorded watch would wait forever for a missing change
 class ReleasedDataTest {
+    private static final String WRITE = "POST /allocate {\"subscriber_id\":\"upgraded\",\"pool_id\":\"spare\"}";
+
     @TempDir
     Path work;
 
@@ -27,29 +29,44 @@ class ReleasedDataTest {
     @ParameterizedTest
     @MethodSource("releases")
     void dataDirectoryOfAKilledNode_opensWhole(Fixtures release) throws Exception {
+        Archive.unpack(release.dataArchive(), work.resolve("data"));
+        try (EmbeddedNode node = EmbeddedNode.single(work.resolve("data"))) {
+            Caller caller = node.caller();
+            if (release.isServed()) {
+                node.awaitUnconfirmedClock();
+                assertThat(Answers.differences(caller, Answers.beforeFirstWrite(release.answers("data"))))
+                        .isEmpty();
+            } else {
+                assertThat(Answers.differences(caller, ChangedAnswers.beforeFinalizing(release)))
+                        .isEmpty();
+                assertWriteIsRefused(caller);
+            }
+            caller.require("nexus verify");
+            assertBackupHasTheReleasedLevel(caller, release);
+
+            caller.require("nexus upgrade finalize");
+
+            assertSameAnswersAtTheirTime(node, release);
+            caller.require("nexus verify");
+            assertThat(caller.require(WRITE)).contains("100.65.0.");
+        }
+    }
+
+    /** Until the upgrade is finalized, the operator may roll back to the newest release, which refuses a field that it does not know. */
+    @Test
+    void newestRelease_isServedInItsOwnFormats_beforeFinalizing() throws Exception {
+        Fixtures release = Fixtures.newest();
         Path data = work.resolve("data");
-        Path backup = work.resolve("backup");
         Archive.unpack(release.dataArchive(), data);
         JsonNode releasedIdentity = read(data.resolve("node.json"));
         try (EmbeddedNode node = EmbeddedNode.single(data)) {
-            if (release.hasLevel3()) {
-                node.awaitUnconfirmedClock();
-            }
+            node.awaitUnconfirmedClock();
             assertSameAnswers(node, release.answers("data"));
-            if (release.hasLevel3()) {
-                assertConfirmingTheClockEndsNoLease(node);
-            }
-            node.caller().requireCommand("nexus backup", backup);
+            assertBackupHasTheReleasedLevel(node.caller(), release);
         }
-        // The release refuses a field that it does not know, and the operator may still roll back to it.
         assertSameFields(data.resolve("node.json"), release.surface("node-json"));
-        assertSameFields(backup.resolve("manifest.json"), release.surface("backup-manifest"));
+        assertSameFields(work.resolve("backup/manifest.json"), release.surface("backup-manifest"));
         assertSameValues(read(data.resolve("node.json")), releasedIdentity, "/format", "/plan/formatVersion");
-        assertSameValues(
-                read(backup.resolve("manifest.json")),
-                read(release.backup("full").resolve("manifest.json")),
-                "/format",
-                "/featureLevel");
     }
 
     @ParameterizedTest
@@ -84,16 +101,38 @@ class ReleasedDataTest {
             node.caller().resumeAllPools();
             // A suspicion that has run out since the backup counts until the next round of expiry.
             Answers.awaitPools(node.caller(), release.answers(backup));
-            List<String> differences = new ArrayList<>(Answers.differences(node.caller(), release.answers(backup)));
-            // From level 3 on, login B6 does not get the address of a Stop that did not name it.
-            if (!release.hasLevel3() && differences.removeIf(difference -> difference.contains("\"B6\""))) {
-                assertThat(node.caller()
-                                .send("GET /api/v1/explain?ip=100.68.0.0")
-                                .body())
-                        .contains("UNPROVEN_STOP");
-            }
-            assertThat(differences).isEmpty();
+            assertThat(ChangedAnswers.unintendedDifferences(node.caller(), release, backup))
+                    .isEmpty();
             node.caller().require("nexus verify");
+        }
+    }
+
+    private static void assertWriteIsRefused(Caller caller) throws Exception {
+        Caller.Reply reply = caller.send(WRITE);
+
+        assertThat(reply.status()).isEqualTo(503);
+        assertThat(reply.body()).contains("UPGRADE_NOT_FINALIZED", "nexus upgrade finalize");
+    }
+
+    private void assertBackupHasTheReleasedLevel(Caller caller, Fixtures release) throws IOException {
+        caller.requireCommand("nexus backup", work.resolve("backup"));
+        assertSameValues(
+                read(work.resolve("backup/manifest.json")),
+                read(release.backup("full").resolve("manifest.json")),
+                "/format",
+                "/featureLevel");
+    }
+
+    /** The node continues from the time of its old log, as the releases do from level 3 on. The earlier ones answered at the wall time. */
+    private static void assertSameAnswersAtTheirTime(EmbeddedNode node, Fixtures release) throws Exception {
+        node.awaitUnconfirmedClock();
+        if (!release.hasLevel3()) {
+            assertConfirmingTheClockEndsNoLease(node);
+        }
+        assertThat(ChangedAnswers.unintendedDifferences(node.caller(), release, "data"))
+                .isEmpty();
+        if (release.hasLevel3()) {
+            assertConfirmingTheClockEndsNoLease(node);
         }
     }
 

@@ -20,6 +20,7 @@ class ReleasedIncidentsTest {
         IncidentFiles files = new IncidentFiles(work);
         try (EmbeddedNode node = EmbeddedNode.single(files.data())) {
             Caller caller = node.caller();
+            caller.require("nexus upgrade finalize");
             assertRestartEndsOnlyTheLeasesOfItsBng(caller);
             assertCollisionCanBeDismissed(caller);
             assertImportCompletesTheSplit(caller, files);

@@ -54,6 +54,7 @@ class ReleasedSecurityTest {
                     .contains("homes", "prefixes");
             assertThat(lookUpWithKey(caller, "bng").body()).contains("homes").doesNotContain("prefixes");
             if (release.hasLevel4()) {
+                caller.requireCommand("nexus upgrade finalize --profile", files.profile("admin"));
                 assertKeyIsBoundToItsBng(caller);
             }
             if (release.hasLevel5()) {
@@ -110,10 +111,10 @@ class ReleasedSecurityTest {
         String allocate = "nexus allocate newcomer --pool spare --tls-ca";
         Object key = files.key("south");
 
-        assertThat(caller.command(allocate, files.ca(), "--api-key-file", key, "--gateway", "north")
+        assertThat(caller.command(allocate, files.ca(), "--api-key-file", key, "--bng", "north")
                         .errorOutput())
                 .contains("south");
-        caller.requireCommand(allocate, files.ca(), "--api-key-file", key, "--gateway", "south");
+        caller.requireCommand(allocate, files.ca(), "--api-key-file", key, "--bng", "south");
     }
 
     private void assertKeyHasTheRoleListing(Caller caller) {
