@@ -53,10 +53,13 @@ class AllocatorLayersTest {
                         "SegmentEngine", "BatchDispatcher", "SegmentDeduplicator", "LeaseHold", "package-info");
     }
 
-    /** ExpiryGuard stores the segment's level. */
+    /**
+     * ExpiryGuard stores the segment's level. SegmentEngine tells the leader whether that level must be raised, which
+     * decides what the leader proposes, and not how a command is applied.
+     */
     @Test
     void allocator_leavesTheLevelToTheRules() throws IOException {
-        assertThat(levelTesters(ALLOCATOR)).containsExactly("ExpiryGuard");
+        assertThat(levelTesters(ALLOCATOR)).containsExactlyInAnyOrder("ExpiryGuard", "SegmentEngine");
     }
 
     /** LoginPlan and SessionReports stamp a login or report with the level of its rules, and LoginNumbers keeps the stored numbers of level 1. */
