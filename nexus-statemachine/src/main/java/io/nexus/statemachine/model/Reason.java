@@ -46,7 +46,6 @@ public enum Reason {
     UNIMPLEMENTED(37),
     NODE_STOPPING(38),
     SEGMENT_RECOVERING(44),
-    UPGRADE_NOT_FINALIZED(49),
 
     // The request conflicts with another ISP configuration.
     REALM_TAKEN(45),
@@ -65,7 +64,10 @@ public enum Reason {
 
     // The request conflicts with the stored credentials.
     CREDENTIAL_EXISTS(63),
-    CREDENTIAL_REFUSED(64);
+    CREDENTIAL_REFUSED(64),
+
+    // The cluster is below the lowest feature level at which this version accepts writes; nothing was changed.
+    UPGRADE_NOT_FINALIZED(49);
 
     private final int code;
 
