@@ -495,9 +495,8 @@ final class RecoveryRun implements RecoverySequencer.Steps {
      */
     private void finalizeUpgrade(int segment) {
         long deadlineNanos = System.nanoTime() + COMMAND_TIMEOUT_NANOS;
-        if (context.upgrades()
-                .finalizeWithSurvivors(random.nextLong(), deadlineNanos)
-                .join()) {
+        Command raise = context.upgrades().finalizationBySurvivors().join();
+        if (requireAccepted(execute(META_SEGMENT, raise, random.nextLong())).changed()) {
             reportProgress(
                     segment,
                     "finalized the upgrade, because the recovery needs feature level " + FeatureLevel.LOWEST_SERVED);

@@ -5,11 +5,9 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.bootstrap.FeatureLevelProbe.Report;
 import io.nexus.api.error.Problem;
-import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.Outcomes;
 import io.nexus.api.service.access.CallContext;
-import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Command.RaiseFeatureLevel;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.ClusterPlan;
@@ -99,31 +97,30 @@ public final class UpgradeService {
 
     /** Raises the level to {@link FeatureLevel#HIGHEST}; completes with false if the cluster was there already. */
     public CompletableFuture<Boolean> finalizeUpgrade(CallContext context) {
-        return status().thenCompose(status -> raise(
-                status,
-                status.blockers(),
-                command -> router.submit(META_SEGMENT, context.ids().next(), command, context)));
+        return status().thenCompose(status -> status.finalized()
+                ? CompletableFuture.completedFuture(false)
+                : router.submit(
+                                META_SEGMENT,
+                                context.ids().next(),
+                                raiseUnlessBlocked(status, status.blockers()),
+                                context)
+                        .thenApply(result -> ((Outcome.Accepted) Outcomes.accepted(result)).changed()));
     }
 
     /**
-     * Raises the level during a forced recovery, for which a node that does not answer counts as lost. If such a node returns with
-     * an older version, it stops when it learns the level, and leaves its data unchanged.
+     * Returns the command that finalizes the upgrade during a forced recovery, for which a node that does not answer counts as lost.
+     * If such a node returns with an older version, it stops when it learns the level, and leaves its data unchanged.
      */
-    public CompletableFuture<Boolean> finalizeWithSurvivors(long commandId, long deadlineNanos) {
-        return status().thenCompose(status -> raise(
+    public CompletableFuture<RaiseFeatureLevel> finalizationBySurvivors() {
+        return status().thenApply(status -> raiseUnlessBlocked(
                 status,
                 status.nodes().stream()
                         .filter(Status::isTooOld)
                         .map(Status::blocker)
-                        .toList(),
-                command -> router.submit(META_SEGMENT, commandId, command, deadlineNanos)));
+                        .toList()));
     }
 
-    private static CompletableFuture<Boolean> raise(
-            Status status, List<String> blockers, Function<Command, CompletableFuture<CommandResult>> submit) {
-        if (status.finalized()) {
-            return CompletableFuture.completedFuture(false);
-        }
+    private static RaiseFeatureLevel raiseUnlessBlocked(Status status, List<String> blockers) {
         if (!blockers.isEmpty()) {
             boolean tooOld = status.nodes().stream().anyMatch(Status::isTooOld);
             throw Problem.of(
@@ -133,14 +130,8 @@ public final class UpgradeService {
                             String.join(" ", blockers))
                     .exception();
         }
-        List<String> confirmed =
-                status.nodes().stream().map(report -> report.node().nodeId()).toList();
-        return submit.apply(new RaiseFeatureLevel(FeatureLevel.HIGHEST, confirmed))
-                .thenApply(result -> {
-                    if (result.outcome() instanceof Outcome.Rejected rejected) {
-                        throw Outcomes.problem(rejected);
-                    }
-                    return ((Outcome.Accepted) result.outcome()).changed();
-                });
+        return new RaiseFeatureLevel(
+                FeatureLevel.HIGHEST,
+                status.nodes().stream().map(report -> report.node().nodeId()).toList());
     }
 }

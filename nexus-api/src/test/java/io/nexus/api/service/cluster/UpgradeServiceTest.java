@@ -106,18 +106,17 @@ final class UpgradeServiceTest {
     }
 
     @Test
-    void finalizeWithSurvivors_ignoresALostNode_butNotAnOldOne() {
+    void finalizationBySurvivors_ignoresALostNode_butNotAnOldOne() {
         down.add("n3");
         old.add("n2");
-        assertThatThrownBy(() -> upgrades.finalizeWithSurvivors(1, 0).join())
+        assertThatThrownBy(() -> upgrades.finalizationBySurvivors().join())
                 .hasMessageContaining("Node n2 supports only feature level 0")
                 .hasMessageNotContaining("n3");
-        assertThat(proposed).isEmpty();
 
         old.clear();
 
-        assertThat(upgrades.finalizeWithSurvivors(1, 0).join()).isTrue();
-        assertThat(proposed).containsExactly(new RaiseFeatureLevel(FeatureLevel.HIGHEST, List.of("n1", "n2", "n3")));
+        assertThat(upgrades.finalizationBySurvivors().join())
+                .isEqualTo(new RaiseFeatureLevel(FeatureLevel.HIGHEST, List.of("n1", "n2", "n3")));
     }
 
     @Test
