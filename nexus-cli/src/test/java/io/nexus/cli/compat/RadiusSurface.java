@@ -2,6 +2,7 @@ package io.nexus.cli.compat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.nexus.api.service.LineHashes;
 import io.nexus.api.service.radius.packet.ClassAttribute;
 import io.nexus.api.service.radius.packet.ClassAttribute.Lease;
 import io.nexus.api.service.radius.packet.PacketIdentity;
@@ -72,7 +73,7 @@ final class RadiusSurface {
     /** The leases of feature level 1 have the hash of a NAS-Port of 0 too, and lack the components that level 2 added. */
     private static PacketIdentity asStoredAtLevel1(PacketIdentity identity, RadiusPacket packet) {
         AccessLine line = identity.line();
-        long nasPort = PacketIdentity.component(packet.text("NAS-Port"));
+        long nasPort = LineHashes.component(packet.text("NAS-Port"));
         return new PacketIdentity(
                 identity.bng(),
                 new AccessLine(

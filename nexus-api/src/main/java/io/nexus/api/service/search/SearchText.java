@@ -1,7 +1,7 @@
 package io.nexus.api.service.search;
 
 import io.nexus.api.error.Problem;
-import io.nexus.api.service.radius.packet.PacketIdentity;
+import io.nexus.api.service.LineHashes;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Duids;
 import io.nexus.statemachine.model.Ids;
@@ -43,7 +43,7 @@ final class SearchText {
         duid = hex(Duids.parse(folded));
         // The notations of a DUID add 0xaabbccddeeff and octets between spaces.
         mac = duid.length() == 2 * AllocationRow.MAC_BYTES ? duid : hex(Macs.parse(folded));
-        remoteId = PacketIdentity.component(typed.strip());
+        remoteId = LineHashes.component(typed.strip());
     }
 
     private static String hex(Parsed<byte[]> octets) {

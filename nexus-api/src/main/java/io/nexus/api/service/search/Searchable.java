@@ -1,6 +1,6 @@
 package io.nexus.api.service.search;
 
-import io.nexus.api.service.radius.packet.PacketIdentity;
+import io.nexus.api.service.LineHashes;
 import io.nexus.api.service.record.RecordKind;
 import io.nexus.api.service.record.RecordService;
 import io.nexus.api.service.record.ScopedRecords;
@@ -106,7 +106,7 @@ record Searchable(
                         text(fields, "mac").replace(":", ""),
                         "",
                         text(fields, "circuit_id"),
-                        PacketIdentity.component(text(fields, "remote_id")),
+                        LineHashes.component(text(fields, "remote_id")),
                         "",
                         text(fields, ScopedRecords.ISP_ID),
                         null);

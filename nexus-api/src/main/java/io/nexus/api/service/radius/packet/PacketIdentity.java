@@ -1,23 +1,21 @@
 package io.nexus.api.service.radius.packet;
 
+import static io.nexus.api.service.LineHashes.component;
+import static io.nexus.api.service.LineHashes.hash;
 import static io.nexus.statemachine.allocator.session.Loops.any;
 
 import io.nexus.api.service.RequestValidator;
-import io.nexus.crdt.Digest;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.LineKeys;
-import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /** The BNG, line and session of a packet in the form that the Raft log stores. */
 public record PacketIdentity(Bng bng, AccessLine line, String mac, Attachment attachment, String sessionId) {
-    private static final byte[] NOTHING = new byte[0];
-
     /** Throws a {@code ProblemException} for an invalid {@code gateway_id} parameter. */
     public static PacketIdentity of(RadiusPacket packet) {
         Attachment attachment = RequestValidator.attachment(packet.bngId(), packet.circuit());
@@ -56,21 +54,9 @@ public record PacketIdentity(Bng bng, AccessLine line, String mac, Attachment at
         return AttributeText.abbreviate(id, AccountingSession.ID_BYTES_MAX);
     }
 
-    /** Equal on every node and in every release, because rows store it; never 0. */
-    static long hash(String... parts) {
-        long hash = Digest.of(String.join("\0", parts).getBytes(StandardCharsets.UTF_8), NOTHING)
-                .hi();
-        return hash == 0 ? 1 : hash;
-    }
-
     /** A hash of the parts and the BNG. The source is left out, because a retransmission may come through another proxy. */
     public long hashAtBng(String... parts) {
         return hash(bng.name(), bng.ipv4(), bng.ipv6(), String.join("\0", parts));
-    }
-
-    /** Returns the form in which an {@link AccessLine} stores an attribute; 0 for the empty text. */
-    public static long component(String text) {
-        return text.isEmpty() ? 0 : hash(text);
     }
 
     /** A {@code gateway_id} parameter that is not one of the packet's attributes identifies the BNG alone. */
