@@ -16,7 +16,10 @@ import org.slf4j.LoggerFactory;
 
 /** Counts the decisions of the session and claim rules and the events of suspect addresses, and logs each at DEBUG. Thread-safe. */
 public final class SessionRuleLog implements RuleListener {
-    private static final Logger LOG = LoggerFactory.getLogger(SessionRuleLog.class);
+    /** Users copy {@code conf/logback.xml}, which names this logger, so the name does not follow the package. */
+    public static final String LOGGER_NAME = "io.nexus.api.metrics.SessionRuleLog";
+
+    private static final Logger LOG = LoggerFactory.getLogger(LOGGER_NAME);
 
     private final Meters meters;
     private final Consumer<ClaimDecision> claimDecisions;

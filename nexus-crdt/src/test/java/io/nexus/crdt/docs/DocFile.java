@@ -57,6 +57,10 @@ public final class DocFile {
     }
 
     private static Path file(String path) {
-        return Path.of("..", path);
+        Path root = Path.of("").toAbsolutePath();
+        while (!Files.isDirectory(root.resolve(".mvn"))) {
+            root = root.getParent();
+        }
+        return root.resolve(path);
     }
 }
