@@ -1,4 +1,4 @@
-// Times each view of the status page for scripts/bench-page. A load is a full navigation: it begins with the request
+// Times each view of the status page for scripts/bench/page. A load is a full navigation: it begins with the request
 // for the page, and ends at the first frame in which the view has all of its data.
 
 import { fill, sampleOf } from "./bench-data.mjs";

@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Compare Nexus with etcd, Redis and PostgreSQL.",
             "Runs the same job against each system in turn on this machine. A system that is not"
-                    + " installed is skipped; `scripts/bench-peers --install` installs them."
+                    + " installed is skipped; `scripts/bench/peers --install` installs them."
         },
         footerHeading = "%nExamples:%n",
         footer = {

@@ -110,7 +110,7 @@ public final class ServerProcess implements AutoCloseable {
     public static CommandException notInstalled(String what, String debianPackage) {
         return new CommandException(
                 ExitCode.REFUSED,
-                what + " is not installed. Run `scripts/bench-peers --install` to install Debian's " + debianPackage
+                what + " is not installed. Run `scripts/bench/peers --install` to install Debian's " + debianPackage
                         + " package.");
     }
 
