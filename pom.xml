@@ -12,6 +12,8 @@
     <module>nexus-crdt</module>
     <module>nexus-statemachine</module>
     <module>nexus-api</module>
+    <module>nexus-api/cluster</module>
+    <module>nexus-api/server</module>
     <module>nexus-cli</module>
   </modules>
 
@@ -111,6 +113,10 @@
       <dependency><groupId>io.nexus</groupId><artifactId>nexus-statemachine</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.nexus</groupId><artifactId>nexus-statemachine</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>io.nexus</groupId><artifactId>nexus-api</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.nexus</groupId><artifactId>nexus-api</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>io.nexus</groupId><artifactId>nexus-cluster</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.nexus</groupId><artifactId>nexus-cluster</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>io.nexus</groupId><artifactId>nexus-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server-api</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
@@ -163,7 +169,24 @@
         <plugin><artifactId>maven-antrun-plugin</artifactId><version>${antrun-plugin.version}</version></plugin>
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId><version>${build-helper-plugin.version}</version></plugin>
         <plugin><groupId>org.vafer</groupId><artifactId>jdeb</artifactId><version>${jdeb.version}</version></plugin>
-        <plugin><groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>${protobuf-plugin.version}</version></plugin>
+        <plugin>
+          <groupId>io.github.ascopes</groupId>
+          <artifactId>protobuf-maven-plugin</artifactId>
+          <version>${protobuf-plugin.version}</version>
+          <configuration>
+            <protocVersion>${protobuf.version}</protocVersion>
+            <binaryMavenPlugins>
+              <binaryMavenPlugin>
+                <groupId>io.grpc</groupId>
+                <artifactId>protoc-gen-grpc-java</artifactId>
+                <version>${grpc.version}</version>
+                <options>@generated=omit</options>
+              </binaryMavenPlugin>
+            </binaryMavenPlugins>
+            <sourceDirectories><sourceDirectory>src/main/protobuf</sourceDirectory></sourceDirectories>
+          </configuration>
+          <executions><execution><goals><goal>generate</goal></goals></execution></executions>
+        </plugin>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
           <version>${compiler-plugin.version}</version>
@@ -272,7 +295,7 @@
                 <configuration>
                   <compilerArgs combine.children="append">
                     <!-- The codecs store ordinals on purpose, and StableSurfaceTest pins them. -->
-                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -XepDisableWarningsInGeneratedCode -Xep:EnumOrdinal:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.nexus -XepOpt:NullAway:UnannotatedSubPackages=io.nexus.api.v1,io.nexus.api.peer.v1</arg>
+                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -XepDisableWarningsInGeneratedCode -Xep:EnumOrdinal:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.nexus -XepOpt:NullAway:UnannotatedSubPackages=io.nexus.api.v1,io.nexus.cluster.peer.v1</arg>
                   </compilerArgs>
                 </configuration>
               </execution>

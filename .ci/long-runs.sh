@@ -3,7 +3,7 @@
 source .ci/stages.sh
 
 # The tests whose inputs depend on the base seed, except those with a stage of their own. TestSelectionTest checks the list.
-seeded='*Properties,!ApiSimulationProperties,!RadiusSimulationProperties,!ListingSimulationProperties,!MigrationProperties,!io.nexus.api.ratislab.*Properties'
+seeded='*Properties,!ApiSimulationProperties,!RadiusSimulationProperties,!ListingSimulationProperties,!MigrationProperties,!io.nexus.cluster.ratislab.*Properties'
 seeded+=',BranchesTest,ClockGuardTest,CodecInteroperabilityTest,FoundingTest,FreshnessTest,HeapIndexTest,InMemoryInstallTest'
 seeded+=',LeaseClockTest,NonInterferenceIntegrationTest,OverdueOrphanTest,PacketSignerTest,PoolUpdateTest,RadiusMessageTest'
 seeded+=',RocksCrashTest,RocksInstallTest,RocksRecordStoreTest'

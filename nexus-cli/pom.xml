@@ -5,8 +5,7 @@
   <artifactId>nexus-cli</artifactId>
   <description>The nexus command, packaging, architecture rules and system tests.</description>
   <dependencies>
-    <dependency><groupId>io.nexus</groupId><artifactId>nexus-api</artifactId></dependency>
-    <dependency><groupId>io.nexus</groupId><artifactId>nexus-statemachine</artifactId></dependency>
+    <dependency><groupId>io.nexus</groupId><artifactId>nexus-server</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
@@ -14,22 +13,6 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>jul-to-slf4j</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
-    <!-- The remaining run-time dependencies of the server in nexus-api, where they are optional. -->
-    <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-api</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>io.grpc</groupId><artifactId>grpc-services</artifactId><scope>runtime</scope>
-      <!-- This artifact asks for other versions of these than the rest of gRPC does. -->
-      <exclusions>
-        <exclusion><groupId>com.google.guava</groupId><artifactId>guava</artifactId></exclusion>
-        <exclusion><groupId>com.google.j2objc</groupId><artifactId>j2objc-annotations</artifactId></exclusion>
-      </exclusions>
-    </dependency>
-    <dependency><groupId>io.grpc</groupId><artifactId>grpc-util</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>io.javalin</groupId><artifactId>javalin</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>
     <!-- Only the benchmark jar uses these, and dist.xml puts them in lib/bench. Their own dependencies are excluded, so
          they cannot add or change a library of the server. jetcd-grpc supplies etcd's generated messages. -->

@@ -3,8 +3,8 @@ package io.nexus.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import io.nexus.api.config.ConfigKey;
-import io.nexus.api.config.ConfigLoader;
+import io.nexus.server.config.ConfigKey;
+import io.nexus.server.config.ConfigLoader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import io.nexus.api.access.AuthorizationHeader;
-import io.nexus.api.transport.http.route.BrowserGuard;
+import io.nexus.server.access.AuthorizationHeader;
+import io.nexus.server.transport.http.route.BrowserGuard;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;

@@ -3,8 +3,8 @@ package io.nexus.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import io.nexus.api.error.ProblemException;
-import io.nexus.api.transport.http.json.JsonFields;
+import io.nexus.cluster.error.ProblemException;
+import io.nexus.server.transport.http.json.JsonFields;
 import io.nexus.statemachine.model.Reason;
 import java.util.Set;
 import java.util.stream.Stream;

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import io.nexus.api.tls.CertificateAuthority;
-import io.nexus.api.tls.PemFiles;
-import io.nexus.api.tls.TlsFileException;
+import io.nexus.cluster.tls.CertificateAuthority;
+import io.nexus.cluster.tls.PemFiles;
+import io.nexus.cluster.tls.TlsFileException;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;

@@ -3,11 +3,11 @@ package io.nexus.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import io.nexus.api.transport.radius.codec.Attribute;
-import io.nexus.api.transport.radius.codec.AttributeDictionary;
-import io.nexus.api.transport.radius.codec.PacketSigner;
-import io.nexus.api.transport.radius.codec.PacketSigner.Verdict;
-import io.nexus.api.transport.radius.codec.RadiusMessage;
+import io.nexus.server.radius.transport.codec.Attribute;
+import io.nexus.server.radius.transport.codec.AttributeDictionary;
+import io.nexus.server.radius.transport.codec.PacketSigner;
+import io.nexus.server.radius.transport.codec.PacketSigner.Verdict;
+import io.nexus.server.radius.transport.codec.RadiusMessage;
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -3,11 +3,11 @@ package io.nexus.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import io.nexus.api.error.ProblemException;
-import io.nexus.api.service.radius.packet.ClassAttribute;
-import io.nexus.api.service.radius.packet.RadiusPacket;
-import io.nexus.api.watch.keyspace.KeyPath;
+import io.nexus.cluster.error.ProblemException;
 import io.nexus.crdt.Token;
+import io.nexus.server.radius.packet.ClassAttribute;
+import io.nexus.server.radius.packet.RadiusPacket;
+import io.nexus.server.watch.keyspace.KeyPath;
 import io.nexus.statemachine.codec.ByteWriter;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.nexus.jmh;
 
-import io.nexus.api.cluster.ring.HashRing;
-import io.nexus.api.cluster.ring.RingPlanner;
+import io.nexus.cluster.membership.ring.HashRing;
+import io.nexus.cluster.membership.ring.RingPlanner;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;

@@ -1,6 +1,5 @@
 package io.nexus.cli;
 
-import io.nexus.api.common.DurationText;
 import io.nexus.cli.command.allocation.AllocateCommand;
 import io.nexus.cli.command.allocation.AllocationsCommand;
 import io.nexus.cli.command.allocation.BngCommand;
@@ -56,6 +55,7 @@ import io.nexus.cli.command.record.SessionRecordCommand;
 import io.nexus.cli.command.record.SubscriberCommand;
 import io.nexus.cli.command.setup.CertCommand;
 import io.nexus.cli.command.setup.InitCommand;
+import io.nexus.cluster.common.DurationText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

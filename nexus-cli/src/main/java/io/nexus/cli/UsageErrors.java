@@ -1,6 +1,6 @@
 package io.nexus.cli;
 
-import io.nexus.api.common.ShellWords;
+import io.nexus.cluster.common.ShellWords;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.ParameterException;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class AllocatorLayersTest {
     private static final Path ALLOCATOR =
             Path.of("../nexus-statemachine/src/main/java/io/nexus/statemachine/allocator");
-    private static final Path RADIUS_SERVICE = Path.of("../nexus-api/src/main/java/io/nexus/api/service/radius");
+    private static final Path RADIUS_SERVICE = Path.of("../nexus-api/src/main/java/io/nexus/server/radius");
 
     /** Each package may use only itself and those before it. The last is the allocator's own. */
     private static final List<String> LAYERS =

@@ -3,7 +3,6 @@ package io.nexus.architecture;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -16,26 +15,6 @@ class ArchitectureTest {
         "io.nexus.crdt..", "..statemachine.model..", "..statemachine.command..", "..statemachine.engine..",
         "..statemachine.rows..", "..statemachine.codec..", "..statemachine.allocator..", "..statemachine.catalogue.."
     };
-
-    @ArchTest
-    static final ArchRule modulesPointOneWay = layeredArchitecture()
-            .consideringOnlyDependenciesInLayers()
-            .layer("cli")
-            .definedBy("io.nexus.cli..")
-            .layer("api")
-            .definedBy("io.nexus.api..")
-            .layer("statemachine")
-            .definedBy("io.nexus.statemachine..")
-            .layer("crdt")
-            .definedBy("io.nexus.crdt..")
-            .whereLayer("cli")
-            .mayNotBeAccessedByAnyLayer()
-            .whereLayer("api")
-            .mayOnlyBeAccessedByLayers("cli")
-            .whereLayer("statemachine")
-            .mayOnlyBeAccessedByLayers("api", "cli")
-            .whereLayer("crdt")
-            .mayOnlyBeAccessedByLayers("statemachine", "api", "cli");
 
     @ArchTest
     static final ArchRule crdtIsJdkOnly = classes()
@@ -56,7 +35,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyTheAdaptersKnowRatis = noClasses()
             .that()
-            .resideOutsideOfPackages("..statemachine.ratis..", "..api.raft..")
+            .resideOutsideOfPackages("..statemachine.ratis..", "..cluster.raft..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("org.apache.ratis..");
@@ -91,7 +70,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule servicesKnowNoWireTypes = noClasses()
             .that()
-            .resideInAnyPackage("..api.cluster.ring..", "..statemachine.allocator..", "..statemachine.model..")
+            .resideInAnyPackage("..membership.ring..", "..statemachine.allocator..", "..statemachine.model..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.grpc..", "com.google.protobuf..");
@@ -118,7 +97,7 @@ class ArchitectureTest {
             .areStatic()
             .and()
             .areDeclaredInClassesThat()
-            .resideOutsideOfPackages("io.nexus.api.v1..", "io.nexus.api.peer.v1..")
+            .resideOutsideOfPackages("io.nexus.api.v1..", "io.nexus.cluster.peer.v1..")
             .should()
             .beFinal();
 

@@ -12,16 +12,16 @@ import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import io.nexus.api.access.AccessControl;
-import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.service.CommandIds;
-import io.nexus.api.service.access.CallContext;
-import io.nexus.api.service.access.CallContextFactory;
-import io.nexus.api.service.allocation.BindingSweeper;
-import io.nexus.api.service.directory.PoolDirectory;
-import io.nexus.api.service.directory.PoolResolver;
-import io.nexus.api.service.pool.ShrinkMonitor;
-import io.nexus.api.service.radius.session.SessionRecordCloser;
+import io.nexus.cluster.raft.CommandRouter;
+import io.nexus.server.access.AccessControl;
+import io.nexus.server.radius.session.SessionRecordCloser;
+import io.nexus.server.service.CommandIds;
+import io.nexus.server.service.access.CallContext;
+import io.nexus.server.service.access.CallContextFactory;
+import io.nexus.server.service.allocation.BindingSweeper;
+import io.nexus.server.service.directory.PoolDirectory;
+import io.nexus.server.service.directory.PoolResolver;
+import io.nexus.server.service.pool.ShrinkMonitor;
 import io.nexus.statemachine.command.Command;
 
 /** Keeps a request from reaching pools by any way other than the {@link CallContext} that access control gives it. */
@@ -73,7 +73,12 @@ class CallContextRulesTest {
     @ArchTest
     static final ArchRule servicesSubmitWithTheirContext = noClasses()
             .that()
-            .resideInAnyPackage("io.nexus.api.service..", "io.nexus.api.admin.backup..", "io.nexus.api.transport..")
+            .resideInAnyPackage(
+                    "io.nexus.server.service..",
+                    "io.nexus.server.radius..",
+                    "io.nexus.server.alert..",
+                    "io.nexus.server.admin.backup..",
+                    "io.nexus.server.transport..")
             // The resolver only reads the catalogue, and the sweeper is an internal task.
             .and(DescribedPredicate.not(belongToAnyOf(PoolResolver.class, BindingSweeper.class)))
             .should()
@@ -81,7 +86,7 @@ class CallContextRulesTest {
 
     @ArchTest
     static final ArchRule onlyTheWiringPassesTheFactoryOn = noClasses()
-            .that(DescribedPredicate.not(CREATE_CONTEXTS.or(resideInAnyPackage("io.nexus.api.node.."))))
+            .that(DescribedPredicate.not(CREATE_CONTEXTS.or(resideInAnyPackage("io.nexus.server.node.."))))
             .should()
             .dependOnClassesThat()
             .belongToAnyOf(CallContextFactory.class);

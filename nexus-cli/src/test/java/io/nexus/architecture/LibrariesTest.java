@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** nexus-api is the server and the client library: who uses the client gets nothing of the server's, and the command all of it. */
+/** A program that uses the client gets none of the server's libraries. */
 class LibrariesTest {
     private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
     private static final Pattern DEPENDENCY = Pattern.compile(
@@ -17,9 +17,6 @@ class LibrariesTest {
             Pattern.DOTALL);
 
     private record Dependency(String group, String artifact, String rest) {
-        boolean isOptional() {
-            return rest.contains("<optional>true");
-        }
 
         boolean isForTests() {
             return rest.contains("<scope>test");
@@ -29,22 +26,10 @@ class LibrariesTest {
     @Test
     void usersOfTheClient_getGrpcAndProtobufOnly() throws IOException {
         assertThat(of("nexus-api"))
-                .filteredOn(library -> !library.isOptional() && !library.isForTests())
+                .filteredOn(library -> !library.isForTests())
                 .isNotEmpty()
                 .extracting(Dependency::group)
                 .containsOnly("io.grpc", "com.google.protobuf", "com.google.api.grpc");
-    }
-
-    @Test
-    void theCommand_hasWhatTheServerNeeds() throws IOException {
-        List<String> ofServer = of("nexus-api").stream()
-                .filter(Dependency::isOptional)
-                .map(Dependency::artifact)
-                .toList();
-        assertThat(of("nexus-cli"))
-                .filteredOn(library -> !library.isForTests())
-                .extracting(Dependency::artifact)
-                .containsAll(ofServer);
     }
 
     private static List<Dependency> of(String module) throws IOException {

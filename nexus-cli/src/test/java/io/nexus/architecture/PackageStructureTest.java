@@ -1,6 +1,6 @@
 package io.nexus.architecture;
 
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -14,7 +14,7 @@ import com.tngtech.archunit.core.domain.JavaConstructorCall;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import io.nexus.api.common.concurrent.Threads;
+import io.nexus.cluster.common.concurrent.Threads;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
@@ -23,27 +23,28 @@ import java.util.concurrent.ThreadPoolExecutor;
 /** The package layout that docs/design/architecture.md describes. */
 @AnalyzeClasses(packages = "io.nexus", importOptions = MainClasses.class)
 class PackageStructureTest {
-    /** The packages directly under io.nexus.api. Each may use only itself and those before it. */
-    private static final List<String> SERVER_LAYERS = List.of(
-            "v1",
-            "client",
-            "error",
-            "metrics",
-            "common",
-            "tls",
-            "consensus",
-            "peer",
-            "raft",
-            "cluster",
-            "config",
-            "replication",
-            "service",
-            "access",
-            "admin",
-            "mapping",
-            "watch",
-            "transport",
-            "node");
+    /** The top packages of the modules nexus-api, nexus-cluster and nexus-server. Each may use only itself and those before it. */
+    private static final List<String> LAYERS = List.of(
+            "api.v1",
+            "api.client",
+            "cluster.error",
+            "cluster.metrics",
+            "cluster.common",
+            "cluster.tls",
+            "cluster.peer",
+            "cluster.raft",
+            "cluster.membership",
+            "cluster.replication",
+            "server.config",
+            "server.service",
+            "server.access",
+            "server.radius",
+            "server.alert",
+            "server.admin",
+            "server.mapping",
+            "server.watch",
+            "server.transport",
+            "server.node");
 
     @ArchTest
     static final ArchRule packagesHaveNoCycles =
@@ -51,7 +52,7 @@ class PackageStructureTest {
 
     @ArchTest
     static final ArchRule onlyThreadsCreatesServerThreads = noClasses()
-            .that(resideInAPackage("io.nexus.api..").and(DescribedPredicate.not(resideInAPackage("..api.client.."))))
+            .that(resideInAnyPackage("io.nexus.cluster..", "io.nexus.server.."))
             .and()
             .doNotBelongToAnyOf(Threads.class)
             .should()
@@ -67,7 +68,7 @@ class PackageStructureTest {
     @ArchTest
     static final ArchRule serverAvoidsTheDefaultAsyncExecutor = noClasses()
             .that()
-            .resideInAnyPackage("io.nexus.api..", "io.nexus.statemachine..")
+            .resideInAnyPackage("io.nexus.api..", "io.nexus.cluster..", "io.nexus.server..", "io.nexus.statemachine..")
             .should()
             .accessTargetWhere(
                     DescribedPredicate.describe("it omits a future's executor", PackageStructureTest::omitsExecutor));
@@ -84,17 +85,20 @@ class PackageStructureTest {
 
     @ArchTest
     static void serverPackagesUseOnlyLowerLayers(JavaClasses all) {
-        for (JavaClass origin : all.that(resideInAPackage("io.nexus.api.."))) {
-            assertThat(SERVER_LAYERS).as("the layer of %s", origin).contains(layer(origin));
-            List<String> allowed = SERVER_LAYERS.subList(0, SERVER_LAYERS.indexOf(layer(origin)) + 1);
+        DescribedPredicate<JavaClass> layered =
+                resideInAnyPackage("io.nexus.api..", "io.nexus.cluster..", "io.nexus.server..");
+        for (JavaClass origin : all.that(layered)) {
+            assertThat(LAYERS).as("the layer of %s", origin).contains(layer(origin));
+            List<String> allowed = LAYERS.subList(0, LAYERS.indexOf(layer(origin)) + 1);
             assertThat(origin.getDirectDependenciesFromSelf())
-                    .filteredOn(use -> use.getTargetClass().getPackageName().startsWith("io.nexus.api."))
+                    .filteredOn(use -> layered.test(use.getTargetClass()))
                     .filteredOn(use -> !allowed.contains(layer(use.getTargetClass())))
                     .isEmpty();
         }
     }
 
     private static String layer(JavaClass type) {
-        return type.getPackageName().split("\\.", -1)[3];
+        String[] names = type.getPackageName().split("\\.", -1);
+        return names[2] + "." + names[3];
     }
 }

@@ -69,7 +69,7 @@ final class ReleaseAttemptsTest {
         assertThat(result.output()).containsPattern("kubernetes +" + head + " +2 +passed");
         assertThat(result.output()).containsPattern("faults +(?!" + head + ")\\w+ +1 +passed");
 
-        commit("nexus-api/src/test/resources/radius-scripts/new.txt");
+        commit("nexus-api/server/src/test/resources/radius-scripts/new.txt");
         release();
         assertThat(stagesThatRan())
                 .containsExactlyInAnyOrder("radius-seeds", "listing-seeds", "api-seeds", "sync-seeds");

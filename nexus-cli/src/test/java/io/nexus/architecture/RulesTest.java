@@ -64,7 +64,13 @@ class RulesTest {
     /** Sources of all tests by the name of their class. */
     private static Map<String, String> tests() {
         Map<String, String> sources = new HashMap<>();
-        for (String module : List.of("nexus-crdt", "nexus-statemachine", "nexus-api", "nexus-cli")) {
+        for (String module : List.of(
+                "nexus-crdt",
+                "nexus-statemachine",
+                "nexus-api",
+                "nexus-api/cluster",
+                "nexus-api/server",
+                "nexus-cli")) {
             try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/test/java"))) {
                 for (Path file :
                         files.filter(path -> path.toString().endsWith(".java")).toList()) {

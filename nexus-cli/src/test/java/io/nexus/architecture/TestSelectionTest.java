@@ -22,7 +22,13 @@ final class TestSelectionTest {
 
     @BeforeAll
     static void readTestSources() throws IOException {
-        for (String module : List.of("nexus-crdt", "nexus-statemachine", "nexus-api", "nexus-cli")) {
+        for (String module : List.of(
+                "nexus-crdt",
+                "nexus-statemachine",
+                "nexus-api",
+                "nexus-api/cluster",
+                "nexus-api/server",
+                "nexus-cli")) {
             try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/test/java"))) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
                     SOURCES.put(file, Files.readString(file));

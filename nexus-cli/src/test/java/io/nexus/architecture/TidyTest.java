@@ -69,7 +69,13 @@ class TidyTest {
 
     private static List<Path> sources() {
         List<Path> files = new ArrayList<>();
-        for (String module : List.of("nexus-crdt", "nexus-statemachine", "nexus-api", "nexus-cli")) {
+        for (String module : List.of(
+                "nexus-crdt",
+                "nexus-statemachine",
+                "nexus-api",
+                "nexus-api/cluster",
+                "nexus-api/server",
+                "nexus-cli")) {
             try (Stream<Path> tree = Files.walk(ROOT.resolve(module).resolve("src"))) {
                 tree.filter(path -> path.toString().endsWith(".java")).forEach(files::add);
             } catch (IOException e) {

@@ -16,8 +16,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FormatNumbersTest {
     @ParameterizedTest
     @CsvSource({
-        "api.cluster.identity.ImmutableSettings, FORMAT_VERSION, 2",
-        "api.cluster.identity.StoredIdentity, FORMAT, 1",
+        "cluster.membership.identity.ImmutableSettings, FORMAT_VERSION, 2",
+        "cluster.membership.identity.StoredIdentity, FORMAT, 1",
         "api.watch.WatchToken, VERSION, 1",
         "cli.backup.Manifest, FORMAT, 2",
         "statemachine.codec.BatchCodec, VERSION, 2",

@@ -1,9 +1,9 @@
 package io.nexus.cli.apply;
 
-import io.nexus.api.config.ConfigText;
-import io.nexus.api.config.YamlDocument;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.server.config.ConfigText;
+import io.nexus.server.config.YamlDocument;
 import io.nexus.statemachine.model.Parsed;
 import java.io.IOException;
 import java.io.UncheckedIOException;

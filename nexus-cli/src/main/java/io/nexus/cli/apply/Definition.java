@@ -2,9 +2,9 @@ package io.nexus.cli.apply;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import io.nexus.api.config.YamlDocument;
-import io.nexus.api.error.ProblemException;
 import io.nexus.api.v1.CreatePoolRequest;
+import io.nexus.cluster.error.ProblemException;
+import io.nexus.server.config.YamlDocument;
 import io.nexus.statemachine.model.Parsed;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

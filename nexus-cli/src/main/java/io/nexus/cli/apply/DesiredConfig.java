@@ -1,12 +1,12 @@
 package io.nexus.cli.apply;
 
-import io.nexus.api.mapping.CatalogueMapper;
-import io.nexus.api.mapping.PoolMapper;
-import io.nexus.api.service.RequestValidator;
-import io.nexus.api.service.pool.IspService;
-import io.nexus.api.service.pool.PoolRequestValidator;
 import io.nexus.api.v1.CreateGroupRequest;
 import io.nexus.api.v1.Isp;
+import io.nexus.server.mapping.CatalogueMapper;
+import io.nexus.server.mapping.PoolMapper;
+import io.nexus.server.service.RequestValidator;
+import io.nexus.server.service.pool.IspService;
+import io.nexus.server.service.pool.PoolRequestValidator;
 import io.nexus.statemachine.catalogue.TrialCatalogue;
 import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.model.IspSpec;

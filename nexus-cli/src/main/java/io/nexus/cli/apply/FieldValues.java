@@ -3,7 +3,7 @@ package io.nexus.cli.apply;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import io.nexus.api.common.DurationText;
+import io.nexus.cluster.common.DurationText;
 import io.nexus.statemachine.model.Parsed;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

@@ -1,8 +1,5 @@
 package io.nexus.cli.apply;
 
-import io.nexus.api.common.Remedy;
-import io.nexus.api.mapping.CatalogueMapper;
-import io.nexus.api.transport.radius.codec.AttributeDictionary;
 import io.nexus.api.v1.Group;
 import io.nexus.api.v1.Isp;
 import io.nexus.api.v1.PutIspRequest;
@@ -11,6 +8,9 @@ import io.nexus.api.v1.UpdateGroupRequest;
 import io.nexus.cli.apply.Change.Difference;
 import io.nexus.cli.apply.Change.Subject;
 import io.nexus.cli.apply.DesiredConfig.Defined;
+import io.nexus.cluster.common.Remedy;
+import io.nexus.server.mapping.CatalogueMapper;
+import io.nexus.server.radius.transport.codec.AttributeDictionary;
 import io.nexus.statemachine.model.IspEntry;
 import io.nexus.statemachine.model.PoolSpec;
 import java.util.HashSet;

@@ -1,11 +1,11 @@
 package io.nexus.cli.apply;
 
-import io.nexus.api.common.Remedy;
-import io.nexus.api.mapping.PoolMapper;
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.Pool;
 import io.nexus.cli.apply.Change.Difference;
 import io.nexus.cli.apply.Change.Subject;
+import io.nexus.cluster.common.Remedy;
+import io.nexus.server.mapping.PoolMapper;
 import io.nexus.statemachine.model.PoolSpec;
 import java.util.LinkedHashMap;
 import java.util.List;

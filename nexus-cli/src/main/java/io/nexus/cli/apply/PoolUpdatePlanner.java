@@ -1,13 +1,13 @@
 package io.nexus.cli.apply;
 
-import io.nexus.api.common.Remedy;
-import io.nexus.api.mapping.PoolMapper;
 import io.nexus.api.v1.Group;
 import io.nexus.api.v1.UpdatePoolRequest;
 import io.nexus.cli.apply.Change.Difference;
 import io.nexus.cli.apply.Change.Subject;
 import io.nexus.cli.apply.DesiredConfig.Defined;
 import io.nexus.cli.transfer.ImportRow;
+import io.nexus.cluster.common.Remedy;
+import io.nexus.server.mapping.PoolMapper;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.PoolSpec;

@@ -1,8 +1,5 @@
 package io.nexus.cli.apply;
 
-import io.nexus.api.common.Remedy;
-import io.nexus.api.mapping.PoolMapper;
-import io.nexus.api.service.RequestValidator;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.ReserveRequest;
 import io.nexus.cli.apply.Change.Difference;
@@ -12,6 +9,9 @@ import io.nexus.cli.transfer.ImportRow.Unit;
 import io.nexus.cli.transfer.ReservedRow;
 import io.nexus.cli.transfer.ReservedRow.Claim;
 import io.nexus.cli.transfer.source.RowPosition;
+import io.nexus.cluster.common.Remedy;
+import io.nexus.server.mapping.PoolMapper;
+import io.nexus.server.service.RequestValidator;
 import io.nexus.statemachine.allocator.index.ReservationIndex;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.PoolSpec;

@@ -1,7 +1,7 @@
 package io.nexus.cli.backup;
 
-import io.nexus.api.mapping.CsvLine;
 import io.nexus.api.v1.RestoreConflict;
+import io.nexus.server.mapping.CsvLine;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;

@@ -4,7 +4,6 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
-import io.nexus.api.admin.backup.PoolRestorer;
 import io.nexus.api.v1.BackupServiceGrpc.BackupServiceBlockingStub;
 import io.nexus.api.v1.DescribeBackupRequest;
 import io.nexus.api.v1.DescribeBackupResponse;
@@ -21,6 +20,7 @@ import io.nexus.cli.backup.BackupSegment.RowConsumer;
 import io.nexus.cli.common.Plurals;
 import io.nexus.cli.common.ServedLevel;
 import io.nexus.crdt.RowChange;
+import io.nexus.server.admin.backup.PoolRestorer;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.PoolEntry;

@@ -1,13 +1,13 @@
 package io.nexus.cli.demo;
 
-import static io.nexus.api.service.usage.UsageFiles.HOUR_SECONDS;
+import static io.nexus.server.service.usage.UsageFiles.HOUR_SECONDS;
 
-import io.nexus.api.cluster.identity.DataDirectory;
-import io.nexus.api.service.usage.UsageFiles;
 import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.UsageSample;
 import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.NodeProcess;
+import io.nexus.cluster.membership.identity.DataDirectory;
+import io.nexus.server.service.usage.UsageFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;

@@ -1,8 +1,8 @@
 package io.nexus.cli.demo;
 
 import io.nexus.api.client.NexusClient;
-import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.v1.LookupRequest;
+import io.nexus.cluster.common.concurrent.Threads;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;

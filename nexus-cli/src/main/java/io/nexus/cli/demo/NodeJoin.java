@@ -1,8 +1,6 @@
 package io.nexus.cli.demo;
 
 import io.nexus.api.client.NexusClient;
-import io.nexus.api.cluster.identity.JoinInstruction;
-import io.nexus.api.cluster.identity.JoinInstructionFile;
 import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.Allocation;
@@ -14,6 +12,8 @@ import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.SegmentStatus;
 import io.nexus.api.v1.StatusResponse;
 import io.nexus.cli.local.NodeProcess;
+import io.nexus.cluster.membership.identity.JoinInstruction;
+import io.nexus.cluster.membership.identity.JoinInstructionFile;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

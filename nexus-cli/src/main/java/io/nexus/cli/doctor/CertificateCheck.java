@@ -2,10 +2,10 @@ package io.nexus.cli.doctor;
 
 import static io.nexus.cli.doctor.Finding.Check.CERTIFICATES;
 
-import io.nexus.api.common.Warning.Kind;
 import io.nexus.api.v1.CertificateSummary;
 import io.nexus.api.v1.NodeReport;
 import io.nexus.cli.doctor.Finding.Severity;
+import io.nexus.cluster.common.Warning.Kind;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

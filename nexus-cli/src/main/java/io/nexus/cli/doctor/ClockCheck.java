@@ -2,11 +2,11 @@ package io.nexus.cli.doctor;
 
 import static io.nexus.cli.doctor.Finding.Check.CLOCKS;
 
-import io.nexus.api.common.DurationText;
-import io.nexus.api.common.Warning.Kind;
-import io.nexus.api.config.ConfigKey;
 import io.nexus.cli.doctor.Finding.Severity;
 import io.nexus.cli.doctor.NodeSurvey.ClockOffset;
+import io.nexus.cluster.common.DurationText;
+import io.nexus.cluster.common.Warning.Kind;
+import io.nexus.server.config.ConfigKey;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

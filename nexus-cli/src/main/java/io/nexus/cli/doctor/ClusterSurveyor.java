@@ -2,10 +2,10 @@ package io.nexus.cli.doctor;
 
 import io.nexus.api.client.ClientSecurity;
 import io.nexus.api.client.node.HostAndPort;
-import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.v1.NodeStatus;
 import io.nexus.api.v1.PortProbe;
 import io.nexus.api.v1.RadiusSender;
+import io.nexus.cluster.common.concurrent.Threads;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -3,11 +3,11 @@ package io.nexus.cli.doctor;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.nexus.api.mapping.ProtoJson;
 import io.nexus.api.v1.NodeReport;
 import io.nexus.api.v1.StatusResponse;
 import io.nexus.cli.doctor.Finding.Severity;
 import io.nexus.cli.doctor.NodeSurvey.ClockOffset;
+import io.nexus.server.mapping.ProtoJson;
 
 /** Converts a diagnosis to the JSON that {@code docs/reference/cli.md} describes. */
 public final class DiagnosisJson {

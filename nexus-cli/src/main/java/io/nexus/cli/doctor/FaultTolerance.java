@@ -1,10 +1,10 @@
 package io.nexus.cli.doctor;
 
-import io.nexus.api.cluster.ring.RingPlanner;
-import io.nexus.api.config.ConfigKey;
 import io.nexus.api.v1.SegmentStatus;
 import io.nexus.api.v1.StatusResponse;
 import io.nexus.cli.common.Plurals;
+import io.nexus.cluster.membership.ring.RingPlanner;
+import io.nexus.server.config.ConfigKey;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

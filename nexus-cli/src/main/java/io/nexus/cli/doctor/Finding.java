@@ -1,6 +1,6 @@
 package io.nexus.cli.doctor;
 
-import io.nexus.api.common.Warning.Kind;
+import io.nexus.cluster.common.Warning.Kind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -2,9 +2,9 @@ package io.nexus.cli.doctor;
 
 import static io.nexus.cli.doctor.Finding.Check.NODES;
 
-import io.nexus.api.common.Warning.Kind;
 import io.nexus.api.v1.PortProbe;
 import io.nexus.api.v1.StatusResponse;
+import io.nexus.cluster.common.Warning.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

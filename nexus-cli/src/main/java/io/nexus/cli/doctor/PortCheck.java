@@ -2,10 +2,10 @@ package io.nexus.cli.doctor;
 
 import static io.nexus.cli.doctor.Finding.Check.PORTS;
 
-import io.nexus.api.common.Warning.Kind;
 import io.nexus.api.v1.PortProbe;
 import io.nexus.api.v1.PortProbe.Port;
 import io.nexus.api.v1.PortProbe.Result;
+import io.nexus.cluster.common.Warning.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -4,10 +4,10 @@ import static io.nexus.cli.doctor.Finding.Check.QUORUM;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
-import io.nexus.api.common.Warning.Kind;
-import io.nexus.api.service.cluster.ClusterService;
 import io.nexus.api.v1.SegmentStatus;
 import io.nexus.api.v1.StatusResponse;
+import io.nexus.cluster.common.Warning.Kind;
+import io.nexus.server.service.cluster.ClusterService;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

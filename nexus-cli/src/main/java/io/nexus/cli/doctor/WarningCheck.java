@@ -1,9 +1,9 @@
 package io.nexus.cli.doctor;
 
-import io.nexus.api.common.Warning.Kind;
 import io.nexus.api.v1.WarningDetail;
 import io.nexus.cli.doctor.Finding.Check;
 import io.nexus.cli.doctor.Finding.Severity;
+import io.nexus.cluster.common.Warning.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.nexus.cli.local;
 
-import io.nexus.api.config.ConfigLoader;
-import io.nexus.api.config.NodeConfig;
-import io.nexus.api.node.NexusNode;
 import io.nexus.cli.common.Version;
+import io.nexus.server.config.ConfigLoader;
+import io.nexus.server.config.NodeConfig;
+import io.nexus.server.node.NexusNode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

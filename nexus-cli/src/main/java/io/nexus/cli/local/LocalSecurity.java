@@ -1,12 +1,12 @@
 package io.nexus.cli.local;
 
 import io.nexus.api.client.ClientSecurity;
-import io.nexus.api.common.ApiKeys;
-import io.nexus.api.config.ConfigKey;
 import io.nexus.cli.pki.CertificateStore;
 import io.nexus.cli.pki.ClusterDirectory;
 import io.nexus.cli.pki.NodeSpec;
 import io.nexus.cli.profile.Profile;
+import io.nexus.cluster.common.ApiKeys;
+import io.nexus.server.config.ConfigKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

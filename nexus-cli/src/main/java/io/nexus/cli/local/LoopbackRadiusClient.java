@@ -1,8 +1,8 @@
 package io.nexus.cli.local;
 
-import io.nexus.api.common.concurrent.Threads;
-import io.nexus.api.transport.radius.codec.PacketSigner;
-import io.nexus.api.transport.radius.codec.RadiusMessage;
+import io.nexus.cluster.common.concurrent.Threads;
+import io.nexus.server.radius.transport.codec.PacketSigner;
+import io.nexus.server.radius.transport.codec.RadiusMessage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

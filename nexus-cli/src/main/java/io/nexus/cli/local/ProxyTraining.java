@@ -1,9 +1,9 @@
 package io.nexus.cli.local;
 
-import io.nexus.api.common.concurrent.Threads;
-import io.nexus.api.transport.radius.codec.Attribute;
-import io.nexus.api.transport.radius.codec.PacketSigner;
-import io.nexus.api.transport.radius.codec.RadiusMessage;
+import io.nexus.cluster.common.concurrent.Threads;
+import io.nexus.server.radius.transport.codec.Attribute;
+import io.nexus.server.radius.transport.codec.PacketSigner;
+import io.nexus.server.radius.transport.codec.RadiusMessage;
 import io.nexus.statemachine.model.Macs;
 import java.io.IOException;
 import java.net.DatagramPacket;

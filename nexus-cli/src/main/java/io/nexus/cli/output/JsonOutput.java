@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.protobuf.Message;
-import io.nexus.api.mapping.ProtoJson;
+import io.nexus.server.mapping.ProtoJson;
 
 /** Formats the JSON text that commands print. {@link ProtoJson} decides how a message maps to JSON. */
 public final class JsonOutput {

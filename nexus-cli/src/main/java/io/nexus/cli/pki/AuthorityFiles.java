@@ -1,10 +1,10 @@
 package io.nexus.cli.pki;
 
-import io.nexus.api.tls.CertificateAuthority;
-import io.nexus.api.tls.PemFiles;
-import io.nexus.api.tls.PemWriter;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cluster.tls.CertificateAuthority;
+import io.nexus.cluster.tls.PemFiles;
+import io.nexus.cluster.tls.PemWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

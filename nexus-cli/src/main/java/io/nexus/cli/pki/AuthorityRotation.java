@@ -1,8 +1,8 @@
 package io.nexus.cli.pki;
 
-import io.nexus.api.tls.CertificateAuthority;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cluster.tls.CertificateAuthority;
 import java.io.IOException;
 import java.util.List;
 

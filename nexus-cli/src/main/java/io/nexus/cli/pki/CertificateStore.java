@@ -1,13 +1,13 @@
 package io.nexus.cli.pki;
 
-import io.nexus.api.tls.CertificateAuthority;
-import io.nexus.api.tls.CertificateAuthority.Validity;
-import io.nexus.api.tls.CertifiedKey;
-import io.nexus.api.tls.PemFiles;
-import io.nexus.api.tls.PemWriter;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.profile.Profile;
+import io.nexus.cluster.tls.CertificateAuthority;
+import io.nexus.cluster.tls.CertificateAuthority.Validity;
+import io.nexus.cluster.tls.CertifiedKey;
+import io.nexus.cluster.tls.PemFiles;
+import io.nexus.cluster.tls.PemWriter;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;

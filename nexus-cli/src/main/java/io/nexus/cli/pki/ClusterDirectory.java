@@ -1,13 +1,13 @@
 package io.nexus.cli.pki;
 
-import io.nexus.api.common.ApiKeys;
-import io.nexus.api.config.HostPort;
-import io.nexus.api.config.NodeConfig;
-import io.nexus.api.config.RadiusConfig;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.pki.ConfigWriter.SharedSettings;
 import io.nexus.cli.profile.Profile;
+import io.nexus.cluster.common.ApiKeys;
+import io.nexus.server.config.HostPort;
+import io.nexus.server.config.NodeConfig;
+import io.nexus.server.config.RadiusConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

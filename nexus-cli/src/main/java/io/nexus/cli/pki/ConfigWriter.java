@@ -1,10 +1,10 @@
 package io.nexus.cli.pki;
 
-import io.nexus.api.common.DurableFile;
-import io.nexus.api.config.ConfigKey;
-import io.nexus.api.config.HostPort;
-import io.nexus.api.config.NodeConfig;
-import io.nexus.api.config.RadiusConfig;
+import io.nexus.cluster.common.DurableFile;
+import io.nexus.server.config.ConfigKey;
+import io.nexus.server.config.HostPort;
+import io.nexus.server.config.NodeConfig;
+import io.nexus.server.config.RadiusConfig;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.nexus.cli.pki;
 
-import io.nexus.api.tls.CertificateAuthority;
+import io.nexus.cluster.tls.CertificateAuthority;
 import java.nio.file.Path;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;

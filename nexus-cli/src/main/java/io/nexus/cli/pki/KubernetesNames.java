@@ -1,8 +1,8 @@
 package io.nexus.cli.pki;
 
-import io.nexus.api.cluster.PeerAddresses;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cluster.membership.PeerAddresses;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,9 +1,9 @@
 package io.nexus.cli.pki;
 
-import io.nexus.api.config.ConfigLoader;
-import io.nexus.api.config.NodeConfig;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.server.config.ConfigLoader;
+import io.nexus.server.config.NodeConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

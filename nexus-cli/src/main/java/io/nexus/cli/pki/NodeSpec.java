@@ -1,8 +1,8 @@
 package io.nexus.cli.pki;
 
-import io.nexus.api.config.HostPort;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.server.config.HostPort;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

@@ -1,9 +1,9 @@
 package io.nexus.cli.pki;
 
-import io.nexus.api.config.HostPort;
-import io.nexus.api.config.RadiusConfig;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.server.config.HostPort;
+import io.nexus.server.config.RadiusConfig;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,13 +2,13 @@ package io.nexus.cli.pki;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.nexus.api.common.DurableFile;
-import io.nexus.api.config.RadiusClientsFile;
-import io.nexus.api.config.RadiusConfig;
-import io.nexus.api.config.RadiusFileException;
-import io.nexus.api.transport.radius.codec.AttributeDictionary;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cluster.common.DurableFile;
+import io.nexus.server.config.RadiusClientsFile;
+import io.nexus.server.config.RadiusConfig;
+import io.nexus.server.config.RadiusFileException;
+import io.nexus.server.radius.transport.codec.AttributeDictionary;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package io.nexus.cli.profile;
 
 import io.nexus.api.client.ClientSecurity;
-import io.nexus.api.common.ApiKeys;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cluster.common.ApiKeys;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.nexus.cli.profile;
 
-import io.nexus.api.common.ApiKeys;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cluster.common.ApiKeys;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.nexus.cli.systemd;
 
-import io.nexus.api.node.NodeCondition;
-import io.nexus.api.node.NodeCondition.Phase;
+import io.nexus.server.node.NodeCondition;
+import io.nexus.server.node.NodeCondition.Phase;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

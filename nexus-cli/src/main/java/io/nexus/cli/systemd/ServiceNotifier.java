@@ -1,9 +1,9 @@
 package io.nexus.cli.systemd;
 
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
-import io.nexus.api.common.concurrent.EventThread;
-import io.nexus.api.common.concurrent.Threads;
-import io.nexus.api.node.NexusNode;
+import io.nexus.cluster.common.concurrent.EventThread;
+import io.nexus.cluster.common.concurrent.Threads;
+import io.nexus.server.node.NexusNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;

@@ -1,11 +1,11 @@
 package io.nexus.cli.transfer;
 
-import io.nexus.api.mapping.ProtoMapper;
-import io.nexus.api.service.radius.session.RadiusLease;
 import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.Allocation;
 import io.nexus.cli.transfer.ImportRow.State;
 import io.nexus.cli.transfer.TargetPool.Refusal;
+import io.nexus.server.mapping.ProtoMapper;
+import io.nexus.server.radius.session.RadiusLease;
 import io.nexus.statemachine.allocator.session.LoginRules;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Attachment;

@@ -2,7 +2,6 @@ package io.nexus.cli.transfer;
 
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.ReadAt;
-import io.nexus.api.mapping.ProtoMapper;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.GetPoolRequest;
 import io.nexus.api.v1.ListPoolsRequest;
@@ -10,6 +9,7 @@ import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.Reservation;
 import io.nexus.cli.common.Responses;
+import io.nexus.server.mapping.ProtoMapper;
 import io.nexus.statemachine.model.Prefix;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,10 +1,10 @@
 package io.nexus.cli.transfer;
 
 import io.nexus.api.client.NexusClient;
-import io.nexus.api.error.ProblemException;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cluster.error.ProblemException;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.GroupEntry;
 import java.util.ArrayList;

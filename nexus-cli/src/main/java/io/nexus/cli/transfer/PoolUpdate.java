@@ -2,10 +2,10 @@ package io.nexus.cli.transfer;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.nexus.api.client.NexusClient;
-import io.nexus.api.mapping.PoolMapper;
 import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.UpdatePoolRequest;
+import io.nexus.server.mapping.PoolMapper;
 import java.util.List;
 import java.util.UUID;
 

@@ -1,10 +1,10 @@
 package io.nexus.cli.transfer;
 
-import io.nexus.api.mapping.PoolMapper;
-import io.nexus.api.service.pool.PoolRequestValidator;
 import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.Pool;
+import io.nexus.server.mapping.PoolMapper;
+import io.nexus.server.service.pool.PoolRequestValidator;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.AddressText;
@@ -40,7 +40,7 @@ public final class TargetPool {
     /**
      * Runs the checks that a node runs before it creates a pool.
      *
-     * @throws io.nexus.api.error.ProblemException if the spec is invalid
+     * @throws io.nexus.cluster.error.ProblemException if the spec is invalid
      */
     static PoolSpec validate(io.nexus.api.v1.PoolSpec spec) {
         return PoolRequestValidator.spec(PoolMapper.request(spec));

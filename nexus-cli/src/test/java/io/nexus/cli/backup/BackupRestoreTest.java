@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.nexus.api.client.ReadAt;
-import io.nexus.api.service.record.RecordKind;
 import io.nexus.api.v1.DeleteIspRequest;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.RestoreConflict;
 import io.nexus.api.v1.Tenure;
 import io.nexus.api.v1.UpdatePoolRequest;
+import io.nexus.server.service.record.RecordKind;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

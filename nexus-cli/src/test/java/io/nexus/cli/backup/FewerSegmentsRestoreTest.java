@@ -3,13 +3,13 @@ package io.nexus.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.nexus.api.config.ConfigLoader;
-import io.nexus.api.node.NexusNode;
 import io.nexus.api.v1.DescribeBackupRequest;
 import io.nexus.api.v1.GroupServiceGrpc;
 import io.nexus.api.v1.ListGroupsRequest;
 import io.nexus.api.v1.RestoreConflict;
 import io.nexus.cli.system.FreePorts;
+import io.nexus.server.config.ConfigLoader;
+import io.nexus.server.node.NexusNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,9 +3,9 @@ package io.nexus.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.nexus.api.admin.recovery.replay.Directories;
 import io.nexus.cli.NexusCommand;
 import io.nexus.cli.local.EmbeddedNode;
+import io.nexus.server.admin.recovery.replay.Directories;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

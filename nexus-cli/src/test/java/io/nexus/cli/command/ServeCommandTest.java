@@ -3,10 +3,10 @@ package io.nexus.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.nexus.api.cluster.identity.DataDirectoryException;
 import io.nexus.cli.command.cluster.ServeCommand;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cluster.membership.identity.DataDirectoryException;
 import io.nexus.statemachine.storage.StorageFailureException;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -2,10 +2,10 @@ package io.nexus.cli.compat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.nexus.api.config.ConfigKey;
-import io.nexus.api.config.ConfigLoader;
 import io.nexus.cli.NexusCommand;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.server.config.ConfigKey;
+import io.nexus.server.config.ConfigLoader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -2,8 +2,8 @@ package io.nexus.cli.compat;
 
 import static org.awaitility.Awaitility.await;
 
-import io.nexus.api.config.ConfigLoader;
-import io.nexus.api.node.NexusNode;
+import io.nexus.server.config.ConfigLoader;
+import io.nexus.server.node.NexusNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

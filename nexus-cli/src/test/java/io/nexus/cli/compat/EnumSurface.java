@@ -1,6 +1,6 @@
 package io.nexus.cli.compat;
 
-import io.nexus.api.error.StatusTable;
+import io.nexus.cluster.error.StatusTable;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.RowKeys;
 import java.lang.reflect.Method;

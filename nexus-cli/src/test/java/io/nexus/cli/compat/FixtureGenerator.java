@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.nexus.api.service.usage.UsageFiles;
 import io.nexus.api.v1.UsageSample;
 import io.nexus.cli.system.lab.SharedClock;
+import io.nexus.server.service.usage.UsageFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

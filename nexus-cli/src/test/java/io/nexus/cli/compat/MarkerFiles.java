@@ -3,9 +3,9 @@ package io.nexus.cli.compat;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.platform.commons.support.ReflectionSupport.invokeMethod;
 
-import io.nexus.api.cluster.identity.DataDirectory;
-import io.nexus.api.cluster.identity.FormerMembership;
-import io.nexus.api.raft.workaround.RaftLogRepair;
+import io.nexus.cluster.membership.identity.DataDirectory;
+import io.nexus.cluster.membership.identity.FormerMembership;
+import io.nexus.cluster.raft.workaround.RaftLogRepair;
 import io.nexus.statemachine.ratis.StoreAheadFlag;
 import java.io.IOException;
 import java.lang.reflect.Constructor;

@@ -1,12 +1,12 @@
 package io.nexus.cli.compat;
 
-import io.nexus.api.admin.recovery.IncarnationReconciler;
-import io.nexus.api.admin.verify.AuditMetrics;
-import io.nexus.api.cluster.placement.PlacementMetrics;
-import io.nexus.api.metrics.MetricNames;
-import io.nexus.api.raft.metrics.ConsensusMetrics;
-import io.nexus.api.replication.FeedMetrics;
-import io.nexus.api.replication.records.RecordMetrics;
+import io.nexus.cluster.membership.placement.PlacementMetrics;
+import io.nexus.cluster.metrics.MetricNames;
+import io.nexus.cluster.raft.metrics.ConsensusMetrics;
+import io.nexus.cluster.replication.FeedMetrics;
+import io.nexus.cluster.replication.records.RecordMetrics;
+import io.nexus.server.admin.recovery.IncarnationReconciler;
+import io.nexus.server.admin.verify.AuditMetrics;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -2,10 +2,10 @@ package io.nexus.cli.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.node.NexusNode;
-import io.nexus.api.node.RaftSubsystem;
-import io.nexus.api.service.CommandIds;
-import io.nexus.api.service.directory.StorePoolDirectory;
+import io.nexus.server.node.NexusNode;
+import io.nexus.server.node.RaftSubsystem;
+import io.nexus.server.service.CommandIds;
+import io.nexus.server.service.directory.StorePoolDirectory;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.ClockRow;

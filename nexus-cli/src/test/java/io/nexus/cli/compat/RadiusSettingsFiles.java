@@ -2,13 +2,13 @@ package io.nexus.cli.compat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.nexus.api.config.ConfigLoader;
-import io.nexus.api.config.RadiusClient;
-import io.nexus.api.config.RadiusClients;
-import io.nexus.api.config.RadiusClientsFile;
-import io.nexus.api.config.RadiusConfig;
-import io.nexus.api.config.SharedSecret;
-import io.nexus.api.transport.radius.codec.AttributeDictionary;
+import io.nexus.server.config.ConfigLoader;
+import io.nexus.server.config.RadiusClient;
+import io.nexus.server.config.RadiusClients;
+import io.nexus.server.config.RadiusClientsFile;
+import io.nexus.server.config.RadiusConfig;
+import io.nexus.server.config.SharedSecret;
+import io.nexus.server.radius.transport.codec.AttributeDictionary;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

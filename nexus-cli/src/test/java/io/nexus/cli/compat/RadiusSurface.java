@@ -2,12 +2,12 @@ package io.nexus.cli.compat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.nexus.api.service.LineHashes;
-import io.nexus.api.service.radius.packet.ClassAttribute;
-import io.nexus.api.service.radius.packet.ClassAttribute.Lease;
-import io.nexus.api.service.radius.packet.PacketIdentity;
-import io.nexus.api.service.radius.packet.RadiusPacket;
-import io.nexus.api.transport.http.json.RadiusJson;
+import io.nexus.server.radius.packet.ClassAttribute;
+import io.nexus.server.radius.packet.ClassAttribute.Lease;
+import io.nexus.server.radius.packet.PacketIdentity;
+import io.nexus.server.radius.packet.RadiusPacket;
+import io.nexus.server.service.LineHashes;
+import io.nexus.server.transport.http.json.RadiusJson;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.Bng;
 import java.net.ProtocolException;

@@ -2,8 +2,8 @@ package io.nexus.cli.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.raft.log.RaftMeta;
-import io.nexus.api.replication.records.RecordSalvage;
+import io.nexus.cluster.raft.log.RaftMeta;
+import io.nexus.cluster.replication.records.RecordSalvage;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.ratis.StoreAheadFlag;
 import java.nio.file.Files;

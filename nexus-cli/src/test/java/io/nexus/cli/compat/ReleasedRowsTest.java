@@ -2,7 +2,7 @@ package io.nexus.cli.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.cluster.identity.DataDirectory;
+import io.nexus.cluster.membership.identity.DataDirectory;
 import io.nexus.statemachine.rows.NexusIndexRule;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.storage.NodeStore;

@@ -2,9 +2,9 @@ package io.nexus.cli.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.peer.tls.NodeCertificate;
-import io.nexus.api.tls.PemFiles;
 import io.nexus.cli.system.Release;
+import io.nexus.cluster.peer.tls.NodeCertificate;
+import io.nexus.cluster.tls.PemFiles;
 import io.nexus.statemachine.model.NodeEntry;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.nexus.cli.compat;
 
 import static org.junit.platform.commons.support.ReflectionSupport.invokeMethod;
 
-import io.nexus.api.cluster.identity.DataDirectory;
-import io.nexus.api.replication.records.RecordSalvage;
+import io.nexus.cluster.membership.identity.DataDirectory;
+import io.nexus.cluster.replication.records.RecordSalvage;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.MembershipState;
 import java.io.IOException;
@@ -47,7 +47,7 @@ record RepairFiles(Path directory) {
 
     /** Returns the newer of these changes and those in the file {@code removals}, and leaves the result in that file. */
     ClusterChanges newestRemovals(ClusterChanges inStore) throws ReflectiveOperationException {
-        Class<?> type = Class.forName("io.nexus.api.node.RemovalFile");
+        Class<?> type = Class.forName("io.nexus.server.node.RemovalFile");
         Constructor<?> constructor = type.getDeclaredConstructor(Path.class);
         constructor.setAccessible(true);
         Executor direct = Runnable::run;

@@ -2,8 +2,8 @@ package io.nexus.cli.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.service.access.Scope;
-import io.nexus.api.service.directory.StorePoolDirectory;
+import io.nexus.server.service.access.Scope;
+import io.nexus.server.service.directory.StorePoolDirectory;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.rows.SyncRow;

@@ -2,9 +2,9 @@ package io.nexus.cli.compat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.nexus.api.transport.radius.codec.Attribute;
-import io.nexus.api.transport.radius.codec.AttributeDictionary;
-import io.nexus.api.transport.radius.codec.RadiusMessage;
+import io.nexus.server.radius.transport.codec.Attribute;
+import io.nexus.server.radius.transport.codec.AttributeDictionary;
+import io.nexus.server.radius.transport.codec.RadiusMessage;
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;

@@ -4,7 +4,6 @@ import static io.nexus.cli.doctor.Finding.Severity.FAILURE;
 import static io.nexus.cli.doctor.Finding.Severity.WARNING;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.common.Warning.Kind;
 import io.nexus.api.v1.CertificateSummary;
 import io.nexus.api.v1.DiskProbe;
 import io.nexus.api.v1.ListAlertsResponse;
@@ -23,6 +22,7 @@ import io.nexus.cli.doctor.Finding.Check;
 import io.nexus.cli.doctor.Finding.Severity;
 import io.nexus.cli.doctor.NodeSurvey.CallError;
 import io.nexus.cli.doctor.NodeSurvey.ClockOffset;
+import io.nexus.cluster.common.Warning.Kind;
 import io.nexus.statemachine.model.FeatureLevel;
 import java.time.Duration;
 import java.time.Instant;

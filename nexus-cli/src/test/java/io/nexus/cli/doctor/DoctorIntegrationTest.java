@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.nexus.api.common.ApiKeys;
 import io.nexus.cli.NexusCommand;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.local.EmbeddedNode;
 import io.nexus.cli.local.LocalSecurity;
 import io.nexus.cli.output.JsonOutput;
+import io.nexus.cluster.common.ApiKeys;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -3,9 +3,9 @@ package io.nexus.cli.profile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.nexus.api.tls.CertificateAuthority;
-import io.nexus.api.tls.PemWriter;
 import io.nexus.cli.common.CommandException;
+import io.nexus.cluster.tls.CertificateAuthority;
+import io.nexus.cluster.tls.PemWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

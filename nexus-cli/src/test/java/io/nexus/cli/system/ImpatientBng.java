@@ -3,12 +3,12 @@ package io.nexus.cli.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.nexus.api.transport.radius.codec.Attribute;
-import io.nexus.api.transport.radius.codec.AttributeDictionary;
-import io.nexus.api.transport.radius.codec.PacketSigner;
-import io.nexus.api.transport.radius.codec.RadiusMessage;
 import io.nexus.cli.system.lab.Lab;
 import io.nexus.cli.system.nemesis.Patience;
+import io.nexus.server.radius.transport.codec.Attribute;
+import io.nexus.server.radius.transport.codec.AttributeDictionary;
+import io.nexus.server.radius.transport.codec.PacketSigner;
+import io.nexus.server.radius.transport.codec.RadiusMessage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramPacket;

@@ -4,7 +4,7 @@ import static io.nexus.cli.system.RadiusLine.USER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.nexus.api.transport.http.json.RadiusJson;
+import io.nexus.server.transport.http.json.RadiusJson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

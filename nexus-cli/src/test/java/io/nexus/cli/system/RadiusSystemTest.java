@@ -10,7 +10,6 @@ import static io.nexus.cli.system.RadiusLine.SESSION;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
-import io.nexus.api.common.ApiKeys;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.CreateCredentialRequest;
 import io.nexus.api.v1.CredentialServiceGrpc;
@@ -22,6 +21,7 @@ import io.nexus.cli.local.LocalSecurity;
 import io.nexus.cli.local.NodeProcess;
 import io.nexus.cli.pki.ClusterDirectory;
 import io.nexus.cli.system.RadiusLab.Pool;
+import io.nexus.cluster.common.ApiKeys;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -2,12 +2,12 @@ package io.nexus.cli.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.transport.radius.codec.Attribute;
-import io.nexus.api.transport.radius.codec.AttributeDictionary;
-import io.nexus.api.transport.radius.codec.RadiusMessage;
 import io.nexus.cli.system.nemesis.FailoverRadiusClient;
 import io.nexus.cli.system.nemesis.FailoverRadiusClient.Server;
 import io.nexus.cli.system.nemesis.MockAaaServer;
+import io.nexus.server.radius.transport.codec.Attribute;
+import io.nexus.server.radius.transport.codec.AttributeDictionary;
+import io.nexus.server.radius.transport.codec.RadiusMessage;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

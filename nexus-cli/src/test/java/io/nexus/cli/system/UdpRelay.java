@@ -1,6 +1,6 @@
 package io.nexus.cli.system;
 
-import io.nexus.api.transport.radius.codec.RadiusMessage;
+import io.nexus.server.radius.transport.codec.RadiusMessage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramPacket;

@@ -1,14 +1,14 @@
 package io.nexus.cli.systemd;
 
-import static io.nexus.api.node.NodeCondition.Phase.CATCHING_UP;
-import static io.nexus.api.node.NodeCondition.Phase.OPENING;
-import static io.nexus.api.node.NodeCondition.Phase.READY;
-import static io.nexus.api.node.NodeCondition.Phase.WAITING_FOR_PEERS;
+import static io.nexus.server.node.NodeCondition.Phase.CATCHING_UP;
+import static io.nexus.server.node.NodeCondition.Phase.OPENING;
+import static io.nexus.server.node.NodeCondition.Phase.READY;
+import static io.nexus.server.node.NodeCondition.Phase.WAITING_FOR_PEERS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.nexus.api.node.NodeCondition;
-import io.nexus.api.node.NodeCondition.Phase;
+import io.nexus.server.node.NodeCondition;
+import io.nexus.server.node.NodeCondition.Phase;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.nexus.cli.tenancy;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.nexus.api.access.AccessRules;
+import io.nexus.server.access.AccessRules;
 
 /**
  * One HTTP request or RPC.

@@ -2,7 +2,7 @@ package io.nexus.cli.tenancy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.nexus.api.access.AccessRules;
+import io.nexus.server.access.AccessRules;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;

@@ -5,9 +5,9 @@ import static io.nexus.cli.tenancy.Tenants.GREEN;
 import static io.nexus.cli.tenancy.Tenants.RED;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.nexus.api.access.AccessRule;
-import io.nexus.api.access.AccessRules;
-import io.nexus.api.access.Permission;
+import io.nexus.server.access.AccessRule;
+import io.nexus.server.access.AccessRules;
+import io.nexus.server.access.Permission;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Prefix;
 import java.util.ArrayList;

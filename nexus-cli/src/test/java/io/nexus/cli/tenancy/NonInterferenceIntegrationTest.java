@@ -2,10 +2,10 @@ package io.nexus.cli.tenancy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.access.AccessRules;
-import io.nexus.api.access.Permission;
 import io.nexus.cli.system.FreePorts;
 import io.nexus.crdt.BaseSeed;
+import io.nexus.server.access.AccessRules;
+import io.nexus.server.access.Permission;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,10 +3,10 @@ package io.nexus.cli.tenancy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.nexus.api.common.ApiKeys;
-import io.nexus.api.config.ConfigLoader;
-import io.nexus.api.node.NexusNode;
 import io.nexus.cli.local.LocalSecurity;
+import io.nexus.cluster.common.ApiKeys;
+import io.nexus.server.config.ConfigLoader;
+import io.nexus.server.node.NexusNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.nexus.api.mapping.CsvLine;
 import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.HoldPolicy;
@@ -15,6 +14,7 @@ import io.nexus.cli.transfer.table.DelimitedRow;
 import io.nexus.cli.transfer.table.DelimitedText;
 import io.nexus.cli.transfer.validation.ImportFile;
 import io.nexus.cli.transfer.validation.RowCounts.Omission;
+import io.nexus.server.mapping.CsvLine;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringReader;

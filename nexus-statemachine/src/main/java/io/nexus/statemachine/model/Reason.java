@@ -4,7 +4,7 @@ package io.nexus.statemachine.model;
  * The reason why a request failed. The names are a public contract, because they appear in errors, metrics and logs.
  * The codes are part of the durable format.
  *
- * <p>{@code io.nexus.api.error.StatusTable} maps each reason to a gRPC and an HTTP status, and
+ * <p>{@code io.nexus.cluster.error.StatusTable} maps each reason to a gRPC and an HTTP status, and
  * {@code docs/reference/errors.md} describes it.
  */
 public enum Reason {

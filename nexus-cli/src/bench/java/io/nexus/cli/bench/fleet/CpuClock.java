@@ -2,7 +2,7 @@ package io.nexus.cli.bench.fleet;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.nexus.api.client.ClientSecurity;
-import io.nexus.api.metrics.MetricNames;
+import io.nexus.cluster.metrics.MetricNames;
 import java.lang.management.ManagementFactory;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.nexus.cli.bench.rivals;
 
-import io.nexus.api.common.concurrent.Threads;
 import io.nexus.cli.bench.load.Job;
 import io.nexus.cli.bench.rivals.process.PostgresServer;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cluster.common.concurrent.Threads;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

@@ -1,8 +1,8 @@
 package io.nexus.cli.bench.soak;
 
-import io.nexus.api.transport.radius.codec.RadiusMessage;
 import io.nexus.cli.bench.rivals.login.RadiusPorts;
 import io.nexus.cli.local.LoopbackRadiusClient;
+import io.nexus.server.radius.transport.codec.RadiusMessage;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,12 +1,12 @@
 package io.nexus.cli.bench.soak;
 
-import io.nexus.api.transport.radius.codec.RadiusMessage;
 import io.nexus.cli.bench.rivals.login.BngRequests;
 import io.nexus.cli.bench.rivals.login.PppoeSession;
 import io.nexus.cli.bench.rivals.login.PppoeSubscriber;
 import io.nexus.cli.bench.rivals.login.Subscribers;
 import io.nexus.cli.bench.verify.PoolLedger;
 import io.nexus.cli.bench.verify.Verification;
+import io.nexus.server.radius.transport.codec.RadiusMessage;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

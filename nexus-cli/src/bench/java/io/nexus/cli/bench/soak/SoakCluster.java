@@ -1,6 +1,5 @@
 package io.nexus.cli.bench.soak;
 
-import io.nexus.api.metrics.MetricNames;
 import io.nexus.cli.bench.BenchCluster;
 import io.nexus.cli.bench.fleet.Fleet;
 import io.nexus.cli.bench.fleet.FleetNode;
@@ -14,6 +13,7 @@ import io.nexus.cli.command.bench.CallMode;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.local.NodeProcess;
+import io.nexus.cluster.metrics.MetricNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.nexus.cli.bench.workload;
 
-import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.v1.SyncGatewayResponse;
 import io.nexus.cli.bench.fleet.CompilerClock;
 import io.nexus.cli.bench.fleet.Fleet;
@@ -14,6 +13,7 @@ import io.nexus.cli.bench.load.RunLimits;
 import io.nexus.cli.bench.report.BenchReport;
 import io.nexus.cli.bench.report.BenchReport.Figure;
 import io.nexus.cli.bench.verify.PoolLedger;
+import io.nexus.cluster.metrics.MetricNames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.nexus.cli.bench.workload;
 
-import io.nexus.api.metrics.MetricNames;
 import io.nexus.cli.bench.load.FunctionJob;
 import io.nexus.cli.bench.load.Job;
 import io.nexus.cli.bench.load.LoadModel;
@@ -11,6 +10,7 @@ import io.nexus.cli.bench.report.BenchReport.Figure;
 import io.nexus.cli.bench.verify.PoolLedger;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cluster.metrics.MetricNames;
 import io.nexus.statemachine.command.SyncCommand;
 import java.time.Duration;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.nexus.cli.bench.workload;
 
 import io.nexus.api.client.NexusClient;
-import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.v1.StatusResponse;
 import io.nexus.cli.bench.fleet.FleetNode;
 import io.nexus.cli.bench.load.FunctionJob;
 import io.nexus.cli.bench.load.Job;
 import io.nexus.cli.bench.report.BenchReport.Figure;
+import io.nexus.cluster.metrics.MetricNames;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;

@@ -1,6 +1,5 @@
 package io.nexus.cli.command.allocation;
 
-import io.nexus.api.mapping.BngMapper;
 import io.nexus.api.v1.BngServiceGrpc;
 import io.nexus.api.v1.BngStatus;
 import io.nexus.api.v1.ListBngsRequest;
@@ -16,6 +15,7 @@ import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.TerminalText;
+import io.nexus.server.mapping.BngMapper;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

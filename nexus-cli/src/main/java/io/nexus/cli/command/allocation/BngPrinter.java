@@ -1,10 +1,8 @@
 package io.nexus.cli.command.allocation;
 
-import static io.nexus.api.mapping.BngMapper.isOnApi;
 import static io.nexus.cli.command.option.Texts.orDash;
+import static io.nexus.server.mapping.BngMapper.isOnApi;
 
-import io.nexus.api.common.DurationText;
-import io.nexus.api.mapping.BngMapper;
 import io.nexus.api.v1.BngIdentity;
 import io.nexus.api.v1.BngPath;
 import io.nexus.api.v1.BngPool;
@@ -15,6 +13,8 @@ import io.nexus.cli.command.option.Texts;
 import io.nexus.cli.common.Plurals;
 import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.output.Table;
+import io.nexus.cluster.common.DurationText;
+import io.nexus.server.mapping.BngMapper;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,7 +1,6 @@
 package io.nexus.cli.command.allocation;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.nexus.api.mapping.ProtoJson;
 import io.nexus.api.v1.GetKeyRequest;
 import io.nexus.api.v1.GetKeyResponse;
 import io.nexus.api.v1.KeyEntry;
@@ -11,6 +10,7 @@ import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.JsonOutput;
+import io.nexus.server.mapping.ProtoJson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;

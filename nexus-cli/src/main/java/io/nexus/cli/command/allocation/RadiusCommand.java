@@ -2,7 +2,6 @@ package io.nexus.cli.command.allocation;
 
 import static io.nexus.cli.command.option.Texts.orDash;
 
-import io.nexus.api.common.ShellWords;
 import io.nexus.api.v1.GetRadiusReportRequest;
 import io.nexus.api.v1.RadiusBngStep;
 import io.nexus.api.v1.RadiusConflict;
@@ -16,6 +15,7 @@ import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Plurals;
 import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.output.Table;
+import io.nexus.cluster.common.ShellWords;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;

@@ -2,12 +2,12 @@ package io.nexus.cli.command.allocation;
 
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.NexusClientException;
-import io.nexus.api.mapping.ProtoMapper;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.SearchLease;
 import io.nexus.api.v1.SearchRequest;
 import io.nexus.api.v1.SearchResponse;
 import io.nexus.cli.common.Responses;
+import io.nexus.server.mapping.ProtoMapper;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

@@ -1,10 +1,5 @@
 package io.nexus.cli.command.allocation;
 
-import io.nexus.api.common.ReportedAddress;
-import io.nexus.api.common.ReportedTime;
-import io.nexus.api.common.TimeText;
-import io.nexus.api.mapping.HistoryTable;
-import io.nexus.api.mapping.HistoryTimeWarnings;
 import io.nexus.api.v1.ReservedTime;
 import io.nexus.api.v1.Tenure;
 import io.nexus.api.v1.WhoHadRequest;
@@ -15,6 +10,11 @@ import io.nexus.cli.command.option.Texts;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.Table;
+import io.nexus.cluster.common.ReportedAddress;
+import io.nexus.cluster.common.ReportedTime;
+import io.nexus.cluster.common.TimeText;
+import io.nexus.server.mapping.HistoryTable;
+import io.nexus.server.mapping.HistoryTimeWarnings;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.nexus.cli.command.cluster;
 
-import io.nexus.api.common.DurationText;
 import io.nexus.api.v1.ClockServiceGrpc;
 import io.nexus.api.v1.ConfirmClockRequest;
 import io.nexus.api.v1.ConfirmClockResponse;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cluster.common.DurationText;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,6 +1,5 @@
 package io.nexus.cli.command.cluster;
 
-import io.nexus.api.common.Warning;
 import io.nexus.api.v1.ClusterServiceGrpc;
 import io.nexus.api.v1.DrainNodeRequest;
 import io.nexus.api.v1.NodeChange;
@@ -9,6 +8,7 @@ import io.nexus.cli.command.option.RequestIdOption;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cluster.common.Warning;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -1,14 +1,14 @@
 package io.nexus.cli.command.cluster;
 
-import io.nexus.api.cluster.identity.JoinInstruction;
-import io.nexus.api.cluster.identity.JoinInstructionFile;
-import io.nexus.api.common.Remedy;
-import io.nexus.api.config.NodeConfig;
 import io.nexus.cli.command.option.NodeAddressConverter;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.profile.ServerAddress;
+import io.nexus.cluster.common.Remedy;
+import io.nexus.cluster.membership.identity.JoinInstruction;
+import io.nexus.cluster.membership.identity.JoinInstructionFile;
+import io.nexus.server.config.NodeConfig;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Objects;

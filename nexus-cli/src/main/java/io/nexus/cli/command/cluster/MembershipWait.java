@@ -1,13 +1,13 @@
 package io.nexus.cli.command.cluster;
 
 import io.nexus.api.client.NexusClientException;
-import io.nexus.api.cluster.placement.ReplicaReconciler;
 import io.nexus.api.v1.MoveStatus;
 import io.nexus.api.v1.NodeStatus;
 import io.nexus.api.v1.StatusResponse;
 import io.nexus.cli.command.option.NodeNames;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cluster.membership.placement.ReplicaReconciler;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;

@@ -1,8 +1,8 @@
 package io.nexus.cli.command.credential;
 
-import io.nexus.api.common.DurationText;
-import io.nexus.api.common.TimeText;
 import io.nexus.cli.common.TerminalText;
+import io.nexus.cluster.common.DurationText;
+import io.nexus.cluster.common.TimeText;
 import io.nexus.statemachine.model.Expiry;
 import java.time.Duration;
 import java.time.Instant;

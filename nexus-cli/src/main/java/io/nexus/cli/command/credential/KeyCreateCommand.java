@@ -1,8 +1,6 @@
 package io.nexus.cli.command.credential;
 
 import io.nexus.api.client.NexusClientException;
-import io.nexus.api.common.ApiKeys;
-import io.nexus.api.mapping.ProtoJson;
 import io.nexus.api.v1.CreateCredentialRequest;
 import io.nexus.api.v1.CredentialChange;
 import io.nexus.api.v1.CredentialInfo;
@@ -12,6 +10,8 @@ import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.JsonOutput;
+import io.nexus.cluster.common.ApiKeys;
+import io.nexus.server.mapping.ProtoJson;
 import io.nexus.statemachine.model.Expiry;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

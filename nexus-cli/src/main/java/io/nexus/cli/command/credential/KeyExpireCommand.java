@@ -1,6 +1,5 @@
 package io.nexus.cli.command.credential;
 
-import io.nexus.api.service.access.ReplicationConfirmation;
 import io.nexus.api.v1.CredentialChange;
 import io.nexus.api.v1.CredentialInfo;
 import io.nexus.api.v1.CredentialServiceGrpc;
@@ -9,6 +8,7 @@ import io.nexus.cli.command.option.RequestIdOption;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.server.service.access.ReplicationConfirmation;
 import io.nexus.statemachine.model.Expiry;
 import java.util.List;
 import java.util.Objects;

@@ -1,8 +1,8 @@
 package io.nexus.cli.command.credential;
 
-import io.nexus.api.common.ApiKeys;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.JsonOutput;
+import io.nexus.cluster.common.ApiKeys;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.Map;

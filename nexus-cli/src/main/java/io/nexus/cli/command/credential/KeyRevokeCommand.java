@@ -2,7 +2,6 @@ package io.nexus.cli.command.credential;
 
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.NexusClientException;
-import io.nexus.api.service.access.ReplicationConfirmation;
 import io.nexus.api.v1.Consistency;
 import io.nexus.api.v1.CredentialChange;
 import io.nexus.api.v1.CredentialServiceGrpc;
@@ -10,6 +9,7 @@ import io.nexus.api.v1.RevokeCredentialRequest;
 import io.nexus.cli.command.option.RequestIdOption;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.server.service.access.ReplicationConfirmation;
 import io.nexus.statemachine.model.Credential;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,7 +1,6 @@
 package io.nexus.cli.command.data;
 
 import io.nexus.api.client.NexusClient;
-import io.nexus.api.mapping.CsvLine;
 import io.nexus.api.v1.GetUpgradeStatusRequest;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.UpgradeServiceGrpc;
@@ -23,6 +22,7 @@ import io.nexus.cli.transfer.proposal.PoolProposal;
 import io.nexus.cli.transfer.report.ImportReport;
 import io.nexus.cli.transfer.report.PoolAdvice;
 import io.nexus.cli.transfer.validation.ImportFile;
+import io.nexus.server.mapping.CsvLine;
 import io.nexus.statemachine.model.SplitMarks;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,12 +1,12 @@
 package io.nexus.cli.command.data;
 
-import io.nexus.api.common.TimeText;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.transfer.reader.ImportFormat;
 import io.nexus.cli.transfer.table.ColumnNames;
 import io.nexus.cli.transfer.validation.ImportFile;
+import io.nexus.cluster.common.TimeText;
 import io.nexus.statemachine.model.Ids;
 import java.nio.charset.Charset;
 import java.time.ZoneId;

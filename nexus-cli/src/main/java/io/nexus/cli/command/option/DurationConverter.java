@@ -1,7 +1,7 @@
 package io.nexus.cli.command.option;
 
-import io.nexus.api.common.DurationText;
 import io.nexus.cli.common.TerminalText;
+import io.nexus.cluster.common.DurationText;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.regex.Pattern;

@@ -1,9 +1,9 @@
 package io.nexus.cli.command.option;
 
 import io.nexus.api.client.ReadAt;
-import io.nexus.api.common.DurationText;
 import io.nexus.api.v1.Consistency;
 import io.nexus.cli.common.TerminalText;
+import io.nexus.cluster.common.DurationText;
 import java.time.temporal.ChronoUnit;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;

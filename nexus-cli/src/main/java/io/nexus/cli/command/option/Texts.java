@@ -1,10 +1,10 @@
 package io.nexus.cli.command.option;
 
-import io.nexus.api.mapping.ProtoMapper;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.AsOf;
 import io.nexus.api.v1.LookupResponse;
 import io.nexus.cli.output.Table;
+import io.nexus.server.mapping.ProtoMapper;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.nexus.cli.command.option;
 
-import io.nexus.api.common.TimeText;
+import io.nexus.cluster.common.TimeText;
 import java.time.Instant;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;

@@ -2,7 +2,6 @@ package io.nexus.cli.command.pool;
 
 import io.nexus.api.client.NexusClientException;
 import io.nexus.api.client.ReadAt;
-import io.nexus.api.common.Remedy;
 import io.nexus.api.v1.Consistency;
 import io.nexus.api.v1.CreateGroupRequest;
 import io.nexus.api.v1.GetGroupRequest;
@@ -12,6 +11,7 @@ import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cluster.common.Remedy;
 import io.nexus.statemachine.model.Reason;
 import java.util.function.Supplier;
 import picocli.CommandLine.ParseResult;

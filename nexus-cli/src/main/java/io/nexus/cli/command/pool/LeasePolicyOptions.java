@@ -1,6 +1,5 @@
 package io.nexus.cli.command.pool;
 
-import io.nexus.api.common.DurationText;
 import io.nexus.api.v1.AllocPolicy;
 import io.nexus.api.v1.HoldPolicy;
 import io.nexus.api.v1.PoolSpec;
@@ -9,6 +8,7 @@ import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Plurals;
 import io.nexus.cli.output.Table;
+import io.nexus.cluster.common.DurationText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

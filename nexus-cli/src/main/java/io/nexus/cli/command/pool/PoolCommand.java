@@ -1,9 +1,6 @@
 package io.nexus.cli.command.pool;
 
 import io.nexus.api.client.NexusClientException;
-import io.nexus.api.common.DurationText;
-import io.nexus.api.common.Remedy;
-import io.nexus.api.service.bng.TableWaitStatus;
 import io.nexus.api.v1.AwaitedBng;
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.Forecast;
@@ -20,6 +17,9 @@ import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.Table;
+import io.nexus.cluster.common.DurationText;
+import io.nexus.cluster.common.Remedy;
+import io.nexus.server.service.bng.TableWaitStatus;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.Parsed;

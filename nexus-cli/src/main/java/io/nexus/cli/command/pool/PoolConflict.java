@@ -2,12 +2,12 @@ package io.nexus.cli.command.pool;
 
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import io.nexus.api.common.DurationText;
-import io.nexus.api.common.Remedy;
-import io.nexus.api.mapping.PoolMapper;
-import io.nexus.api.service.pool.PoolRequestValidator;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.transfer.PoolUpdate;
+import io.nexus.cluster.common.DurationText;
+import io.nexus.cluster.common.Remedy;
+import io.nexus.server.mapping.PoolMapper;
+import io.nexus.server.service.pool.PoolRequestValidator;
 import io.nexus.statemachine.model.AddressRange;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

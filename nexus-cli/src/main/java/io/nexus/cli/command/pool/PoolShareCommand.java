@@ -2,7 +2,6 @@ package io.nexus.cli.command.pool;
 
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.ReadAt;
-import io.nexus.api.mapping.BngMapper;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.BngStatus;
 import io.nexus.api.v1.GetPoolRequest;
@@ -24,6 +23,7 @@ import io.nexus.cli.transfer.export.RadippoolFormat.PoolKey;
 import io.nexus.cli.transfer.export.RadippoolStatements;
 import io.nexus.cli.transfer.export.ReportedSessions;
 import io.nexus.cli.transfer.validation.KnownPool;
+import io.nexus.server.mapping.BngMapper;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.UnitRange;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.nexus.cli.command.pool;
 
-import io.nexus.api.common.DurationText;
 import io.nexus.api.v1.AddressReuse;
 import io.nexus.api.v1.OptedInBng;
 import io.nexus.cli.output.Table;
+import io.nexus.cluster.common.DurationText;
 import java.time.Instant;
 
 /** Writes the rows of {@code nexus pool show} that say when the pool reuses the address of a RADIUS session. */

@@ -1,7 +1,5 @@
 package io.nexus.cli.command.setup;
 
-import io.nexus.api.tls.Certificates;
-import io.nexus.api.tls.PemFiles;
 import io.nexus.cli.command.option.IgnoredOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
@@ -12,6 +10,8 @@ import io.nexus.cli.pki.CertificateStore;
 import io.nexus.cli.pki.ClusterDirectory;
 import io.nexus.cli.pki.IssuedCertificate;
 import io.nexus.cli.profile.Profile;
+import io.nexus.cluster.tls.Certificates;
+import io.nexus.cluster.tls.PemFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

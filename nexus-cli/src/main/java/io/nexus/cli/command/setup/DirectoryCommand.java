@@ -1,9 +1,9 @@
 package io.nexus.cli.command.setup;
 
-import io.nexus.api.tls.TlsFileException;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.pki.CertificateStore;
+import io.nexus.cluster.tls.TlsFileException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.channels.FileChannel;

@@ -1,6 +1,5 @@
 package io.nexus.cli.command.setup;
 
-import io.nexus.api.config.RadiusConfig;
 import io.nexus.cli.pki.CertificateStore;
 import io.nexus.cli.pki.ClusterDirectory;
 import io.nexus.cli.pki.ClusterDirectory.AddedNode;
@@ -8,6 +7,7 @@ import io.nexus.cli.pki.KubernetesNames;
 import io.nexus.cli.pki.NodeSpec;
 import io.nexus.cli.pki.RadiusFiles;
 import io.nexus.cli.profile.Profile;
+import io.nexus.server.config.RadiusConfig;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.util.List;

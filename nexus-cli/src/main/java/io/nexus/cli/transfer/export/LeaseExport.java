@@ -1,7 +1,5 @@
 package io.nexus.cli.transfer.export;
 
-import io.nexus.api.mapping.ProtoMapper;
-import io.nexus.api.service.AllocationView;
 import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.Pool;
@@ -9,6 +7,8 @@ import io.nexus.api.v1.Reservation;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Plurals;
+import io.nexus.server.mapping.ProtoMapper;
+import io.nexus.server.service.AllocationView;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Claimant;

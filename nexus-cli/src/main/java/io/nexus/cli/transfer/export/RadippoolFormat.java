@@ -1,6 +1,5 @@
 package io.nexus.cli.transfer.export;
 
-import io.nexus.api.mapping.CsvLine;
 import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.Pool;
@@ -9,6 +8,7 @@ import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Plurals;
 import io.nexus.cli.transfer.validation.ImportMark;
 import io.nexus.cli.transfer.validation.KnownPool;
+import io.nexus.server.mapping.CsvLine;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Family;

@@ -2,7 +2,6 @@ package io.nexus.cli.transfer.export;
 
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.NexusClientException;
-import io.nexus.api.mapping.BngMapper;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.BngIdentity;
 import io.nexus.api.v1.ListBngsRequest;
@@ -12,6 +11,7 @@ import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.SubscriberSession;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Responses;
+import io.nexus.server.mapping.BngMapper;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.Parsed;

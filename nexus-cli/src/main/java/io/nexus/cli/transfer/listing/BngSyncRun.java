@@ -2,8 +2,6 @@ package io.nexus.cli.transfer.listing;
 
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.ReadAt;
-import io.nexus.api.common.Remedy;
-import io.nexus.api.mapping.BngMapper;
 import io.nexus.api.v1.BngStatus;
 import io.nexus.api.v1.ListBngsRequest;
 import io.nexus.api.v1.ListPoolsRequest;
@@ -14,6 +12,8 @@ import io.nexus.cli.common.Responses;
 import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.transfer.listing.ListingRow.Result;
 import io.nexus.cli.transfer.validation.KnownPool;
+import io.nexus.cluster.common.Remedy;
+import io.nexus.server.mapping.BngMapper;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;

@@ -1,12 +1,12 @@
 package io.nexus.cli.transfer.proposal;
 
-import io.nexus.api.service.pool.PoolSuggestions;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.transfer.PoolContents;
 import io.nexus.cli.transfer.proposal.Part.Shape;
 import io.nexus.cli.transfer.proposal.Part.Use;
 import io.nexus.cli.transfer.validation.ImportMark;
 import io.nexus.cli.transfer.validation.KnownPool;
+import io.nexus.server.service.pool.PoolSuggestions;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.Prefix;

@@ -1,12 +1,12 @@
 package io.nexus.cli.transfer.proposal;
 
-import io.nexus.api.service.pool.NewPoolIds;
 import io.nexus.cli.transfer.GroupChange;
 import io.nexus.cli.transfer.proposal.Part.Use;
 import io.nexus.cli.transfer.validation.ImportFile;
 import io.nexus.cli.transfer.validation.ImportMark;
 import io.nexus.cli.transfer.validation.ImportPoolIndex;
 import io.nexus.cli.transfer.validation.KnownPool;
+import io.nexus.server.service.pool.NewPoolIds;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.RadiusAttribute;

@@ -1,7 +1,5 @@
 package io.nexus.cli.transfer.report;
 
-import io.nexus.api.common.ShellWords;
-import io.nexus.api.service.pool.PoolSuggestions;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.common.Plurals;
 import io.nexus.cli.transfer.GroupChange;
@@ -13,6 +11,8 @@ import io.nexus.cli.transfer.validation.ImportFile;
 import io.nexus.cli.transfer.validation.ImportMark;
 import io.nexus.cli.transfer.validation.KnownPool;
 import io.nexus.cli.transfer.validation.UncoveredAddress;
+import io.nexus.cluster.common.ShellWords;
+import io.nexus.server.service.pool.PoolSuggestions;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.PoolRules;
 import io.nexus.statemachine.model.Prefix;

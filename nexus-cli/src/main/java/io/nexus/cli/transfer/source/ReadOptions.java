@@ -1,6 +1,6 @@
 package io.nexus.cli.transfer.source;
 
-import io.nexus.api.common.TimeText;
+import io.nexus.cluster.common.TimeText;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

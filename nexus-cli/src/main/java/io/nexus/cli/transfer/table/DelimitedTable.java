@@ -1,11 +1,11 @@
 package io.nexus.cli.transfer.table;
 
-import io.nexus.api.mapping.CsvLine;
 import io.nexus.cli.transfer.source.InvalidFileException;
 import io.nexus.cli.transfer.source.ReadOptions;
 import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.RowSink;
 import io.nexus.cli.transfer.source.SourceFile;
+import io.nexus.server.mapping.CsvLine;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

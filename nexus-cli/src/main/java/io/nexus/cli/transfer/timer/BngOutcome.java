@@ -1,12 +1,12 @@
 package io.nexus.cli.transfer.timer;
 
 import io.nexus.api.client.NexusClientException;
-import io.nexus.api.common.DurationText;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.transfer.listing.BngSyncResult;
 import io.nexus.cli.transfer.source.InvalidFileException;
 import io.nexus.cli.transfer.timer.TimerConfig.Bng;
+import io.nexus.cluster.common.DurationText;
 import java.time.Duration;
 
 /**

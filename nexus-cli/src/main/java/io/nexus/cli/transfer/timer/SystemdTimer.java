@@ -1,8 +1,8 @@
 package io.nexus.cli.transfer.timer;
 
-import io.nexus.api.common.DurationText;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.transfer.listing.ListingCommand;
+import io.nexus.cluster.common.DurationText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

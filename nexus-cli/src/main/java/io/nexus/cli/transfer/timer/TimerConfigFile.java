@@ -1,11 +1,11 @@
 package io.nexus.cli.transfer.timer;
 
-import io.nexus.api.common.DurationText;
-import io.nexus.api.config.ConfigText;
-import io.nexus.api.config.YamlDocument;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.transfer.timer.TimerConfig.Bng;
+import io.nexus.cluster.common.DurationText;
+import io.nexus.server.config.ConfigText;
+import io.nexus.server.config.YamlDocument;
 import io.nexus.statemachine.command.ListingStep;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.Parsed;

@@ -1,6 +1,5 @@
 package io.nexus.cli.transfer.validation;
 
-import io.nexus.api.common.TimeText;
 import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.Block;
 import io.nexus.api.v1.PoolSpec;
@@ -13,6 +12,7 @@ import io.nexus.cli.transfer.source.InvalidFileException;
 import io.nexus.cli.transfer.source.ReadOptions;
 import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.SourceFile;
+import io.nexus.cluster.common.TimeText;
 import io.nexus.statemachine.model.Prefix;
 import java.io.IOException;
 import java.io.Writer;

@@ -1,8 +1,8 @@
 package io.nexus.cli.transfer.validation;
 
-import io.nexus.api.common.TimeText;
 import io.nexus.api.v1.AllocType;
 import io.nexus.cli.common.TerminalText;
+import io.nexus.cluster.common.TimeText;
 import io.nexus.statemachine.model.PoolRules;
 import java.time.Instant;
 import java.util.Map;

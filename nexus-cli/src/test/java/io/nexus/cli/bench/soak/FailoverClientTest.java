@@ -2,9 +2,9 @@ package io.nexus.cli.bench.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.transport.radius.codec.RadiusMessage;
 import io.nexus.cli.bench.rivals.login.RadiusPorts;
 import io.nexus.cli.local.LoopbackRadiusClient;
+import io.nexus.server.radius.transport.codec.RadiusMessage;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;

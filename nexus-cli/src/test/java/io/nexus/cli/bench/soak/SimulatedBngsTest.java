@@ -2,9 +2,9 @@ package io.nexus.cli.bench.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.transport.radius.codec.Attribute;
-import io.nexus.api.transport.radius.codec.RadiusMessage;
 import io.nexus.cli.bench.verify.Verification;
+import io.nexus.server.radius.transport.codec.Attribute;
+import io.nexus.server.radius.transport.codec.RadiusMessage;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.nexus.cli.command.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.cluster.placement.ReplicaReconciler;
 import io.nexus.api.v1.NodeStatus;
 import io.nexus.api.v1.StatusResponse;
+import io.nexus.cluster.membership.placement.ReplicaReconciler;
 import org.junit.jupiter.api.Test;
 
 class DepartureTest {

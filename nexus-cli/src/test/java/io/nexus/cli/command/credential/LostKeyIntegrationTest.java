@@ -5,12 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.nexus.api.common.ApiKeys;
-import io.nexus.api.config.ConfigLoader;
-import io.nexus.api.node.NexusNode;
 import io.nexus.cli.NexusCommand;
 import io.nexus.cli.profile.Profile;
 import io.nexus.cli.system.FreePorts;
+import io.nexus.cluster.common.ApiKeys;
+import io.nexus.server.config.ConfigLoader;
+import io.nexus.server.node.NexusNode;
 import io.nexus.statemachine.model.Credential;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -2,9 +2,9 @@ package io.nexus.cli.command.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.tls.CertificateAuthority;
-import io.nexus.api.tls.PemFiles;
 import io.nexus.cli.profile.Profile;
+import io.nexus.cluster.tls.CertificateAuthority;
+import io.nexus.cluster.tls.PemFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;

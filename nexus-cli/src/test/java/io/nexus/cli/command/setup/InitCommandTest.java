@@ -2,11 +2,11 @@ package io.nexus.cli.command.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.common.ApiKeys;
-import io.nexus.api.config.NodeConfig;
-import io.nexus.api.tls.CertificateAuthority;
 import io.nexus.cli.local.DataDirectories;
 import io.nexus.cli.profile.Profile;
+import io.nexus.cluster.common.ApiKeys;
+import io.nexus.cluster.tls.CertificateAuthority;
+import io.nexus.server.config.NodeConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;

@@ -3,11 +3,11 @@ package io.nexus.cli.command.setup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.config.ConfigLoader;
-import io.nexus.api.config.RadiusClient;
-import io.nexus.api.config.RadiusClientsFile;
-import io.nexus.api.config.RadiusConfig;
-import io.nexus.api.transport.radius.codec.AttributeDictionary;
+import io.nexus.server.config.ConfigLoader;
+import io.nexus.server.config.RadiusClient;
+import io.nexus.server.config.RadiusClientsFile;
+import io.nexus.server.config.RadiusConfig;
+import io.nexus.server.radius.transport.codec.AttributeDictionary;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

@@ -2,10 +2,10 @@ package io.nexus.cli.command.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.config.ConfigLoader;
-import io.nexus.api.config.NodeConfig;
-import io.nexus.api.tls.PemFiles;
 import io.nexus.cli.NexusCommand;
+import io.nexus.cluster.tls.PemFiles;
+import io.nexus.server.config.ConfigLoader;
+import io.nexus.server.config.NodeConfig;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

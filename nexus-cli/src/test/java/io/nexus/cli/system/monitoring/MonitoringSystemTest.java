@@ -7,14 +7,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.nexus.api.transport.radius.codec.Attribute;
-import io.nexus.api.transport.radius.codec.PacketSigner;
-import io.nexus.api.transport.radius.codec.RadiusMessage;
 import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.LocalSecurity;
 import io.nexus.cli.local.NodeProcess;
 import io.nexus.cli.system.FreePorts;
 import io.nexus.cli.system.lab.Operator;
+import io.nexus.server.radius.transport.codec.Attribute;
+import io.nexus.server.radius.transport.codec.PacketSigner;
+import io.nexus.server.radius.transport.codec.RadiusMessage;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.DatagramPacket;

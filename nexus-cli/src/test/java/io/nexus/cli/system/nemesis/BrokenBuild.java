@@ -37,8 +37,8 @@ record BrokenBuild(
     /** A cut-off leader steps down at about the time of the next election. This change makes it go on answering. */
     static final BrokenBuild ASKS_ITSELF = new BrokenBuild(
             "asks itself if it knows no leader",
-            "nexus-api",
-            "io/nexus/api/service/read/LeaderReads.java",
+            "nexus-api/server",
+            "io/nexus/server/service/read/LeaderReads.java",
             "leader = raftGroups.leader(segment);",
             "leader = java.util.Objects.requireNonNullElse(raftGroups.leader(segment), peers.selfId());",
             null);
@@ -46,8 +46,8 @@ record BrokenBuild(
     /** An owner that does not prove that it is one before it answers as owner. */
     static final BrokenBuild STALE_OWNER = new BrokenBuild(
             "answers as owner without proof",
-            "nexus-api",
-            "io/nexus/api/service/read/LinearizableReader.java",
+            "nexus-api/server",
+            "io/nexus/server/service/read/LinearizableReader.java",
             "confirmLeadership(segment)",
             "CompletableFuture.completedFuture(true)",
             ASKS_ITSELF);
@@ -122,7 +122,7 @@ record BrokenBuild(
 
     private Path jar(Path lib) throws IOException {
         try (Stream<Path> jars = Files.list(lib)) {
-            return jars.filter(jar -> jar.getFileName().toString().startsWith(module + "-"))
+            return jars.filter(jar -> jar.getFileName().toString().startsWith(module.replace("api/", "") + "-"))
                     .findFirst()
                     .orElseThrow(() -> new IOException("no jar of " + module + " in " + lib));
         }

@@ -3,8 +3,6 @@ package io.nexus.cli.system.nemesis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.nexus.api.transport.radius.codec.Attribute;
-import io.nexus.api.transport.radius.codec.RadiusMessage;
 import io.nexus.api.v1.SegmentStatus;
 import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.system.HttpLookups;
@@ -13,6 +11,8 @@ import io.nexus.cli.system.lab.LabNode;
 import io.nexus.cli.system.lab.Operator;
 import io.nexus.cli.system.lab.Port;
 import io.nexus.cli.system.lab.Shape;
+import io.nexus.server.radius.transport.codec.Attribute;
+import io.nexus.server.radius.transport.codec.RadiusMessage;
 import io.nexus.statemachine.model.ClusterPlan;
 import java.io.IOException;
 import java.net.InetAddress;

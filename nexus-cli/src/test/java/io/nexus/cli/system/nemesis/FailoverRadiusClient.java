@@ -1,8 +1,8 @@
 package io.nexus.cli.system.nemesis;
 
-import io.nexus.api.transport.radius.codec.Attribute;
-import io.nexus.api.transport.radius.codec.PacketSigner;
-import io.nexus.api.transport.radius.codec.RadiusMessage;
+import io.nexus.server.radius.transport.codec.Attribute;
+import io.nexus.server.radius.transport.codec.PacketSigner;
+import io.nexus.server.radius.transport.codec.RadiusMessage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramPacket;

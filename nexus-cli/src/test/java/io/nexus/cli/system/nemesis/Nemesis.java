@@ -2,7 +2,6 @@ package io.nexus.cli.system.nemesis;
 
 import io.nexus.api.client.ClientSecurity;
 import io.nexus.api.client.NexusClient;
-import io.nexus.api.common.ApiKeys;
 import io.nexus.api.v1.CreateCredentialRequest;
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.CredentialServiceGrpc;
@@ -13,6 +12,7 @@ import io.nexus.cli.system.lab.Lab;
 import io.nexus.cli.system.lab.LabNode;
 import io.nexus.cli.system.nemesis.RevocationChecker.LateWrite;
 import io.nexus.cli.system.nemesis.RevocationChecker.Outage;
+import io.nexus.cluster.common.ApiKeys;
 import io.nexus.crdt.BaseSeed;
 import java.io.IOException;
 import java.nio.file.Files;

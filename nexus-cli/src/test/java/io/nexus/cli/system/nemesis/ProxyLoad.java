@@ -1,9 +1,9 @@
 package io.nexus.cli.system.nemesis;
 
-import io.nexus.api.transport.radius.codec.RadiusMessage;
 import io.nexus.cli.system.lab.Lab;
 import io.nexus.cli.system.lab.LabNode;
 import io.nexus.cli.system.nemesis.FailoverRadiusClient.Server;
+import io.nexus.server.radius.transport.codec.RadiusMessage;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;

@@ -2,13 +2,13 @@ package io.nexus.cli.system.nemesis;
 
 import io.nexus.api.client.ClientSettings;
 import io.nexus.api.client.NexusClient;
-import io.nexus.api.common.ApiKeys;
 import io.nexus.api.v1.CredentialChange;
 import io.nexus.api.v1.CredentialServiceGrpc;
 import io.nexus.api.v1.RevokeCredentialRequest;
 import io.nexus.cli.system.lab.Lab;
 import io.nexus.cli.system.nemesis.RevocationChecker.LateWrite;
 import io.nexus.cli.system.nemesis.RevocationChecker.Revocation;
+import io.nexus.cluster.common.ApiKeys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;

@@ -1,13 +1,13 @@
 package io.nexus.cli.system.nemesis;
 
 import io.nexus.api.client.NexusClient;
-import io.nexus.api.transport.radius.codec.Attribute;
-import io.nexus.api.transport.radius.codec.RadiusMessage;
 import io.nexus.api.v1.Consistency;
 import io.nexus.api.v1.LookupByIPRequest;
 import io.nexus.cli.system.nemesis.Op.Kind;
 import io.nexus.cli.system.nemesis.Op.Read;
 import io.nexus.cli.system.nemesis.Op.Result;
+import io.nexus.server.radius.transport.codec.Attribute;
+import io.nexus.server.radius.transport.codec.RadiusMessage;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,7 +1,6 @@
 package io.nexus.cli.system.nemesis;
 
 import io.nexus.api.client.NexusClient;
-import io.nexus.api.common.ApiKeys;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.CreateCredentialRequest;
@@ -17,6 +16,7 @@ import io.nexus.api.v1.Reservation;
 import io.nexus.api.v1.ReserveRequest;
 import io.nexus.api.v1.SubscriberConfig;
 import io.nexus.api.v1.SubscriberSession;
+import io.nexus.cluster.common.ApiKeys;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -3,13 +3,13 @@ package io.nexus.cli.transfer.reader;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.nexus.api.mapping.CsvLine;
 import io.nexus.cli.transfer.source.InvalidFileException;
 import io.nexus.cli.transfer.source.ReadOptions;
 import io.nexus.cli.transfer.source.RecordingSink;
 import io.nexus.cli.transfer.source.RowKind;
 import io.nexus.cli.transfer.source.SourceLimits;
 import io.nexus.cli.transfer.source.SourceRow;
+import io.nexus.server.mapping.CsvLine;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

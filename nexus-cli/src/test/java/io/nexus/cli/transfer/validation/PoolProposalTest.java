@@ -5,7 +5,6 @@ import static io.nexus.cli.transfer.source.NetworkFact.Kind.RANGE;
 import static io.nexus.cli.transfer.source.NetworkFact.Kind.SUBNET;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.service.pool.PoolSuggestions;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.transfer.GroupChange;
 import io.nexus.cli.transfer.ImportFiles;
@@ -19,6 +18,7 @@ import io.nexus.cli.transfer.source.RowSink;
 import io.nexus.cli.transfer.source.SourceLayout;
 import io.nexus.cli.transfer.source.SourceRow;
 import io.nexus.cli.transfer.source.Vacancy;
+import io.nexus.server.service.pool.PoolSuggestions;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.GroupEntry;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.nexus.api.common.TimeText;
 import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.transfer.ImportFiles;
@@ -16,6 +15,7 @@ import io.nexus.cli.transfer.source.SourceLayout.Trait;
 import io.nexus.cli.transfer.source.SourceRow;
 import io.nexus.cli.transfer.source.Vacancy;
 import io.nexus.cli.transfer.validation.RowCounts.Omission;
+import io.nexus.cluster.common.TimeText;
 import io.nexus.statemachine.model.Claimant;
 import java.io.IOException;
 import java.time.Instant;

@@ -1,6 +1,6 @@
 package io.nexus.cli.bench.rivals.client;
 
-import io.nexus.api.common.concurrent.Threads;
+import io.nexus.cluster.common.concurrent.Threads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

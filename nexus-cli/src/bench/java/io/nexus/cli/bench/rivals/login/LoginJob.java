@@ -1,9 +1,9 @@
 package io.nexus.cli.bench.rivals.login;
 
-import io.nexus.api.transport.radius.codec.RadiusMessage;
 import io.nexus.cli.bench.load.FunctionJob;
 import io.nexus.cli.bench.load.Job;
 import io.nexus.cli.local.LoopbackRadiusClient;
+import io.nexus.server.radius.transport.codec.RadiusMessage;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;

@@ -1,7 +1,7 @@
 package io.nexus.cli.bench.rivals.login;
 
-import io.nexus.api.transport.radius.codec.Attribute;
-import io.nexus.api.transport.radius.codec.RadiusMessage;
+import io.nexus.server.radius.transport.codec.Attribute;
+import io.nexus.server.radius.transport.codec.RadiusMessage;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.nexus.cli.transfer.reader.dhcp;
 
-import io.nexus.api.service.radius.packet.AttributeText;
+import io.nexus.server.radius.packet.AttributeText;
 import io.nexus.statemachine.model.Macs;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;

@@ -1,11 +1,11 @@
 package io.nexus.cli.transfer.reader.dhcp;
 
-import io.nexus.api.service.radius.packet.AttributeText;
 import io.nexus.cli.transfer.reader.dhcp.LeaseMapper.Use;
 import io.nexus.cli.transfer.source.InvalidFileException;
 import io.nexus.cli.transfer.source.ReadOptions;
 import io.nexus.cli.transfer.source.RowSink;
 import io.nexus.cli.transfer.source.SourceLayout.Trait;
+import io.nexus.server.radius.packet.AttributeText;
 import io.nexus.statemachine.model.Ids;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

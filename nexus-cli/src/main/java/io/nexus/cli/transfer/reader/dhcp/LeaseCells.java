@@ -1,11 +1,11 @@
 package io.nexus.cli.transfer.reader.dhcp;
 
-import io.nexus.api.service.radius.packet.AttributeText;
 import io.nexus.cli.transfer.source.PrefixUse;
 import io.nexus.cli.transfer.source.RowKind;
 import io.nexus.cli.transfer.source.RowOrigin;
 import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.SourceRow;
+import io.nexus.server.radius.packet.AttributeText;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Ids;
 import java.util.HashMap;

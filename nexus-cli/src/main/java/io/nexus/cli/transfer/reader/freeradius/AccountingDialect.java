@@ -1,6 +1,5 @@
 package io.nexus.cli.transfer.reader.freeradius;
 
-import io.nexus.api.common.TimeText;
 import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.transfer.source.PrefixUse;
 import io.nexus.cli.transfer.source.ReadOptions;
@@ -13,6 +12,7 @@ import io.nexus.cli.transfer.source.SourceRow;
 import io.nexus.cli.transfer.sql.ClientLines;
 import io.nexus.cli.transfer.table.TableColumn;
 import io.nexus.cli.transfer.table.TableDialect;
+import io.nexus.cluster.common.TimeText;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collections;

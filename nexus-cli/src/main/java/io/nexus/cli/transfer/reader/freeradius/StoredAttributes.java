@@ -1,7 +1,7 @@
 package io.nexus.cli.transfer.reader.freeradius;
 
-import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.cli.transfer.sql.TableHandler;
+import io.nexus.server.radius.packet.RadiusPacket;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.Macs;
 import io.nexus.statemachine.model.Parsed;

@@ -3,7 +3,7 @@ package io.nexus.cli.bench.rivals.login;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.nexus.api.transport.http.json.RadiusJson;
+import io.nexus.server.transport.http.json.RadiusJson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -2,11 +2,11 @@ package io.nexus.cli.transfer.reader.freeradius;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.common.TimeText.DateOrder;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.transfer.ImportFiles;
 import io.nexus.cli.transfer.ImportRow;
 import io.nexus.cli.transfer.validation.ImportFile;
+import io.nexus.cluster.common.TimeText.DateOrder;
 import java.io.IOException;
 import java.time.ZoneOffset;
 import java.util.List;

@@ -1,0 +1,59 @@
+package io.nexus.cluster.membership.identity;
+
+import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import io.nexus.cluster.common.DurableFile;
+import io.nexus.cluster.common.FileContent;
+import io.nexus.cluster.common.UnreadableFileException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * Reads and atomically replaces {@code node.json}: a crash leaves either the old or the new content. Blocks on disk.
+ */
+public final class IdentityFile {
+    private final ObjectMapper json = new ObjectMapper()
+            .enable(SerializationFeature.INDENT_OUTPUT)
+            .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+            .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
+    private final Path path;
+
+    public IdentityFile(Path directory, String name) {
+        this.path = directory.resolve(name);
+    }
+
+    public Optional<StoredIdentity> read() {
+        try {
+            return Optional.of(json.readValue(FileContent.read(path), StoredIdentity.class));
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        } catch (JacksonException e) {
+            throw damaged(e.getOriginalMessage(), e);
+        } catch (UnreadableFileException e) {
+            throw damaged(String.valueOf(e.getMessage()), e);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + path, e);
+        }
+    }
+
+    private DataDirectoryException damaged(String fault, IOException cause) {
+        return new DataDirectoryException(
+                path + " cannot be read: " + fault + ". Restore it from a backup, or empty the data"
+                        + " directory and start again as a new node.",
+                cause);
+    }
+
+    /** Returns once the content is durable. */
+    void write(StoredIdentity identity) {
+        try {
+            DurableFile.replace(path, json.writeValueAsBytes(identity));
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot write " + path, e);
+        }
+    }
+}

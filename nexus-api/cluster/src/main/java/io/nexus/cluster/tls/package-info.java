@@ -1,0 +1,5 @@
+/** Certificates, keys and the TLS settings of a node's four ports. */
+@NullMarked
+package io.nexus.cluster.tls;
+
+import org.jspecify.annotations.NullMarked;

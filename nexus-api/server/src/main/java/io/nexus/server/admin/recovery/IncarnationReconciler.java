@@ -1,0 +1,292 @@
+package io.nexus.server.admin.recovery;
+
+import io.nexus.cluster.common.concurrent.Threads;
+import io.nexus.cluster.membership.PeerReport;
+import io.nexus.cluster.membership.TopologyTracker;
+import io.nexus.cluster.metrics.Meters;
+import io.nexus.crdt.Position;
+import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.Incarnation;
+import io.nexus.statemachine.model.NodeEntry;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps this node's Raft groups at the incarnation that recovery has decided on. It removes obsolete groups, creates
+ * the new groups of which this node is a member, and proposes the first entry of a new group that it leads. It also
+ * bootstraps single-replica segments.
+ *
+ * <p>A group is obsolete once a newer incarnation is decided, or once any peer reports a replica of a newer
+ * incarnation, which cannot exist without such a decision. A node that missed the recovery therefore leaves the old
+ * group when it receives a heartbeat.
+ *
+ * <p>A node creates its member of each incarnation only once, and records that in {@code RecoveryFiles}. A member that
+ * was created again would have forgotten its term, vote and log, which Raft requires to be durable.
+ *
+ * <p>The reconciler has one thread of its own, which may block on disk. Any thread may call the public methods.
+ */
+public final class IncarnationReconciler implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(IncarnationReconciler.class);
+    private static final String UNSETTLED = "nexus_segments_unsettled";
+
+    /** The help text of each metric, by name. */
+    public static final Map<String, String> HELP =
+            Map.of(UNSETTLED, "Recovered segments on this node that block new allocations until they are settled");
+
+    private static final long POLL_INTERVAL_MILLIS = 250;
+    private static final long PROPOSAL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long RETRY_DELAY_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long OPERATION_TIMEOUT_SECONDS = 60;
+
+    private final RecoveryContext context;
+    private final TopologyTracker topology;
+    private final LateOrphanAdopter lateOrphans;
+    private final GroupSwitch groupSwitch;
+    private final ScheduledExecutorService executor =
+            Threads.named("incarnation-reconciler").scheduler();
+    private CompletableFuture<?> operationInFlight = CompletableFuture.completedFuture(null);
+    private volatile long retryAtNanos = System.nanoTime();
+    private volatile List<Integer> unsettled = List.of();
+    private long lastProposalNanos = System.nanoTime() - PROPOSAL_INTERVAL_NANOS;
+
+    public IncarnationReconciler(RecoveryContext context) {
+        this.context = context;
+        this.topology = context.topology();
+        this.lateOrphans = new LateOrphanAdopter(context);
+        this.groupSwitch = new GroupSwitch(context);
+    }
+
+    /** Keeps the logs of replaced Raft groups, which the start of the Raft server deletes. Blocks on disk. */
+    public void beforeGroupsStart() throws IOException {
+        context.files().deleteScratchDirectories();
+        topology.current().groups().forEach(segment -> {
+            groupSwitch.retireLogs(segment, context.incarnations().number(segment));
+            groupSwitch.saveRetiredTails(segment);
+        });
+    }
+
+    /** Installs the rows from which a rebuilt segment starts, if they are staged here. The segment has no writer. */
+    public CompletableFuture<Void> beforeGroupIsCreated(int segment) {
+        return CompletableFuture.runAsync(() -> groupSwitch.installStagedCopy(segment), executor);
+    }
+
+    /** Runs the removal of a Raft group. If a recovery replaced the group, the entries of its log are not lost. */
+    public CompletableFuture<Void> removeKeepingLog(int segment, Supplier<CompletableFuture<Void>> removal) {
+        return CompletableFuture.runAsync(() -> groupSwitch.retireLogs(segment, newestIncarnation(segment)), executor)
+                .thenCompose(retired -> removal.get())
+                .thenRunAsync(() -> groupSwitch.saveRetiredTails(segment), executor);
+    }
+
+    private int newestIncarnation(int segment) {
+        return Math.max(context.incarnations().number(segment), newestPeerIncarnation(segment));
+    }
+
+    public void start(Meters meters) {
+        meters.gauge(UNSETTLED, () -> unsettled.size());
+        lateOrphans.start();
+        ScheduledFuture<?> unused = executor.scheduleWithFixedDelay(
+                this::reconcileSafely, POLL_INTERVAL_MILLIS, POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void reconcileSafely() {
+        try {
+            reconcile();
+        } catch (RuntimeException e) {
+            LOG.atError().setCause(e).log("Reconciling rebuilt segments failed; will retry");
+        }
+    }
+
+    /** Returns an operator warning for each unsettled segment. */
+    public List<String> warnings() {
+        return unsettled.stream()
+                .map(segment -> "Segment " + segment
+                        + " was rebuilt and refuses new allocations until its recovery completes. If no recovery is"
+                        + " running, run `nexus segment recover " + segment + " --execute`.")
+                .toList();
+    }
+
+    void reconcile() {
+        unsettled = topology.current()
+                .groups()
+                .filter(segment -> context.incarnations().of(segment) != null
+                        && PendingOrphanStore.isUnsettled(context.store(), segment))
+                .boxed()
+                .toList();
+        topology.current().segments().filter(this::isBootstrapped).forEach(context.files()::markBootstrapped);
+        if (!operationInFlight.isDone() || System.nanoTime() - retryAtNanos < 0) {
+            return;
+        }
+        for (int segment = 0; segment < topology.current().groupCount(); segment++) {
+            Supplier<CompletableFuture<Void>> operation = nextOperation(segment);
+            if (operation != null) {
+                run(segment, operation);
+                return;
+            }
+            proposeFirstEntry(segment);
+            groupSwitch.cleanUp(segment);
+        }
+    }
+
+    private @Nullable Supplier<CompletableFuture<Void>> nextOperation(int segment) {
+        int hosted = context.logs().incarnation(segment);
+        Incarnation known = context.incarnations().of(segment);
+        int decided = known == null ? 1 : known.number();
+        if (hosted > 0 && hosted < newestIncarnation(segment)) {
+            return () -> context.control().removeGroup(segment);
+        }
+        if (known == null && hosted == 1 && shouldBootstrap(segment)) {
+            return repeatBootstrap(segment);
+        }
+        if (known == null || context.files().isGroupCreated(segment, decided)) {
+            return null;
+        }
+        if (hosted == decided) {
+            context.files().markGroupCreated(segment, decided);
+            return null;
+        }
+        List<NodeEntry> initialMembers = initialMembers(segment);
+        if (initialMembers != null) {
+            return () -> recordAfter(segment, decided, context.control().createGroup(segment, initialMembers));
+        }
+        boolean assigned = topology.current().voters(segment).contains(context.selfId())
+                && (segment != 0 || context.incarnations().assignsMetaReplica(decided, context.selfId()));
+        return assigned ? () -> recordAfter(segment, decided, context.control().createEmpty(segment)) : null;
+    }
+
+    /**
+     * True once the first Raft group of a single-replica segment has committed its first entry, which holds its
+     * configuration.
+     */
+    private boolean isBootstrapped(int segment) {
+        return shouldBootstrap(segment)
+                && context.incarnations().of(segment) == null
+                && context.groups().group(segment).leaderReady();
+    }
+
+    /**
+     * Returns an operation that repeats the bootstrap if a restart left the Raft group without a configuration;
+     * otherwise null.
+     */
+    private @Nullable Supplier<CompletableFuture<Void>> repeatBootstrap(int segment) {
+        List<NodeEntry> initialMembers = initialMembers(segment);
+        boolean isEmpty = context.groups().group(segment).members().isEmpty();
+        return isEmpty && initialMembers != null ? () -> context.control().createGroup(segment, initialMembers) : null;
+    }
+
+    /**
+     * Returns the initial configuration of the segment's Raft group, if this node belongs to it and has not created its
+     * member yet. Otherwise returns null, and the node can join the group only through a membership change.
+     */
+    public @Nullable List<NodeEntry> initialMembers(int segment) {
+        Incarnation known = context.incarnations().of(segment);
+        if (known == null && shouldBootstrap(segment)) {
+            return topology.current().nodes().stream()
+                    .filter(node -> node.nodeId().equals(context.selfId()))
+                    .toList();
+        }
+        if (known == null
+                || !known.members().contains(context.selfId())
+                || context.files().isGroupCreated(segment, known.number())) {
+            return null;
+        }
+        ClusterPlan plan = topology.current();
+        List<NodeEntry> initialMembers = known.members().stream()
+                .flatMap(member ->
+                        plan.nodes().stream().filter(node -> node.nodeId().equals(member)))
+                .toList();
+        return initialMembers.size() == known.members().size() ? initialMembers : null;
+    }
+
+    /**
+     * True if this node must bootstrap a single-replica segment. Only the node chosen for the segment's first pool does
+     * so, and only once. A node that took over the replica assignment, or lost the Raft group's files, would otherwise
+     * start a second, empty history.
+     */
+    private boolean shouldBootstrap(int segment) {
+        return topology.current().isSingleReplica(segment)
+                && !context.files().isBootstrapped(segment)
+                && context.selfId().equals(context.incarnations().bootstrapNode(segment));
+    }
+
+    /** Records that the Raft group was created with the members from {@link #initialMembers}. Blocks on disk. */
+    public void recordGroupCreated(int segment) {
+        Incarnation known = context.incarnations().of(segment);
+        if (known != null) {
+            context.files().markGroupCreated(segment, known.number());
+        }
+    }
+
+    private CompletableFuture<Void> recordAfter(int segment, int incarnation, CompletableFuture<Void> creation) {
+        return creation.thenRunAsync(() -> context.files().markGroupCreated(segment, incarnation), executor);
+    }
+
+    private int newestPeerIncarnation(int segment) {
+        return context.reports().reports().stream()
+                .map(report -> report.replicas().get(segment))
+                .filter(replica -> replica != null)
+                .mapToInt(PeerReport.Replica::incarnation)
+                .max()
+                .orElse(0);
+    }
+
+    private void proposeFirstEntry(int segment) {
+        Incarnation known = context.incarnations().of(segment);
+        if (known == null
+                || context.logs().incarnation(segment) != known.number()
+                || !context.logs().leads(segment)) {
+            return;
+        }
+        Position position = context.store().segment(segment).position();
+        boolean begun = position != null && position.incarnation() >= known.number();
+        if (!begun && System.nanoTime() - lastProposalNanos > PROPOSAL_INTERVAL_NANOS) {
+            lastProposalNanos = System.nanoTime();
+            LOG.atInfo()
+                    .addKeyValue("segment", segment)
+                    .addKeyValue("incarnation", known.number())
+                    .addKeyValue("parent", known.parent())
+                    .log("Proposing the first entry of a rebuilt Raft group");
+            context.logs().begin(known);
+        }
+    }
+
+    private void run(int segment, Supplier<CompletableFuture<Void>> operation) {
+        LOG.atInfo()
+                .addKeyValue("segment", segment)
+                .addKeyValue("hosted", context.logs().incarnation(segment))
+                .addKeyValue("decided", context.incarnations().number(segment))
+                .log("Switching the Raft group of a segment to its current incarnation");
+        CompletableFuture<Void> started;
+        try {
+            started = operation.get();
+        } catch (RuntimeException e) {
+            started = CompletableFuture.failedFuture(e);
+        }
+        operationInFlight = started.orTimeout(OPERATION_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .handle((done, failure) -> {
+                    if (failure != null) {
+                        retryAtNanos = System.nanoTime() + RETRY_DELAY_NANOS;
+                        LOG.atWarn()
+                                .addKeyValue("segment", segment)
+                                .setCause(failure)
+                                .log("Switching the Raft group of a segment failed; will retry");
+                    }
+                    return null;
+                });
+    }
+
+    /** Interrupts the background threads without waiting for them. */
+    @Override
+    public void close() {
+        lateOrphans.close();
+        executor.shutdownNow();
+    }
+}

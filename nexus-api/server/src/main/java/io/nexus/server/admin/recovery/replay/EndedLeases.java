@@ -1,0 +1,93 @@
+package io.nexus.server.admin.recovery.replay;
+
+import io.nexus.crdt.Position;
+import io.nexus.statemachine.allocator.LeaseHold;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.rows.UnitRow;
+import io.nexus.statemachine.storage.RowUpdate;
+import io.nexus.statemachine.storage.SegmentStore;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The leases that a replayed tail ended: for each address, the one that can run longest. They are kept in a spare
+ * segment of the scratch store, because a long tail can end more leases than fit in memory. Single-threaded.
+ */
+final class EndedLeases {
+    /** Precedes the allocation key, so that the store neither indexes nor counts these rows. */
+    private static final byte KIND = 0x7f;
+
+    private static final int LEASES_PER_PAGE = 1_000;
+
+    private final SegmentStore table;
+    private long commits;
+
+    EndedLeases(SegmentStore table) {
+        this.table = table;
+    }
+
+    /** Records the leases that one applied entry ended. */
+    void record(List<RowUpdate> applied, long clockMillis) {
+        List<RowUpdate> updates = new ArrayList<>();
+        for (RowUpdate update : applied) {
+            byte[] before = update.before();
+            byte[] after = update.after();
+            if (before == null
+                    || !RowKeys.isAllocation(update.key())
+                    || !UnitRow.isAllocation(before)
+                    || (after != null && UnitRow.isAllocation(after))) {
+                continue;
+            }
+            LeaseHold hold = LeaseHold.of(
+                    RowKeys.instance(update.key()),
+                    RowKeys.unit(update.key()),
+                    AllocationRow.decode(before),
+                    clockMillis);
+            byte[] key = ByteBuffer.allocate(1 + update.key().length)
+                    .put(KIND)
+                    .put(update.key())
+                    .array();
+            byte[] known = table.get(key);
+            if (known == null || decode(key, known).untilMillis() <= hold.untilMillis()) {
+                byte[] value = ByteBuffer.allocate(Long.BYTES + before.length)
+                        .putLong(hold.untilMillis())
+                        .put(before)
+                        .array();
+                updates.add(new RowUpdate(key, known, value));
+            }
+        }
+        if (!updates.isEmpty()) {
+            commits++;
+            Position start = Position.start(table.segment(), 1, 0);
+            table.commit(new Position(table.segment(), 1, 0, commits, 0, commits, 0, start.digest(), 0), updates);
+        }
+    }
+
+    /** Passes on all leases, a page at a time. */
+    void forEachPage(Consumer<List<LeaseHold>> consumer) {
+        List<LeaseHold> page = new ArrayList<>();
+        table.scan(new byte[] {KIND}, (key, value) -> {
+            page.add(decode(key, value));
+            if (page.size() == LEASES_PER_PAGE) {
+                consumer.accept(List.copyOf(page));
+                page.clear();
+            }
+        });
+        if (!page.isEmpty()) {
+            consumer.accept(page);
+        }
+    }
+
+    private static LeaseHold decode(byte[] key, byte[] value) {
+        byte[] allocation = Arrays.copyOfRange(key, 1, key.length);
+        return new LeaseHold(
+                RowKeys.instance(allocation),
+                RowKeys.unit(allocation),
+                AllocationRow.decode(Arrays.copyOfRange(value, Long.BYTES, value.length)),
+                ByteBuffer.wrap(value).getLong());
+    }
+}

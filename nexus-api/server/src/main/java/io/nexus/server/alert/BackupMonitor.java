@@ -1,0 +1,73 @@
+package io.nexus.server.alert;
+
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
+import io.nexus.api.v1.Alert;
+import io.nexus.cluster.common.DurationText;
+import io.nexus.cluster.common.Remedy;
+import io.nexus.cluster.metrics.Meters;
+import io.nexus.cluster.metrics.MetricNames;
+import io.nexus.cluster.raft.CommandRouter;
+import io.nexus.server.alert.AlertKind.Severity;
+import io.nexus.server.service.Outcomes;
+import io.nexus.server.service.access.CallContext;
+import io.nexus.statemachine.catalogue.LastBackup;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.RecordBackup;
+import io.nexus.statemachine.storage.NodeStore;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Records complete backups in the meta group, and reports when they have stopped. A cluster that has never had a backup
+ * raises no alert. Thread-safe; the metrics and the alert read one row.
+ */
+public final class BackupMonitor {
+    private final NodeStore store;
+    private final CommandRouter router;
+    private final InstantSource wallClock;
+
+    public BackupMonitor(NodeStore store, CommandRouter router, InstantSource wallClock) {
+        this.store = store;
+        this.router = router;
+        this.wallClock = wallClock;
+    }
+
+    /** Records a backup that has just ended. {@link RecordBackup} explains {@code alertAfterSeconds}. */
+    public CompletableFuture<Outcome> record(long alertAfterSeconds, CallContext context) {
+        RecordBackup command = new RecordBackup(wallClock.instant().getEpochSecond(), alertAfterSeconds);
+        return router.submit(META_SEGMENT, context.ids().next(), command, context)
+                .thenApply(Outcomes::accepted);
+    }
+
+    public void registerGauges(Meters meters) {
+        meters.gauge(MetricNames.LAST_BACKUP, () -> last().timeSeconds());
+        meters.gauge(MetricNames.BACKUP_ALERT_AFTER, () -> last().alertAfterSeconds());
+    }
+
+    List<Alert> alerts() {
+        LastBackup last = last();
+        return last.isOverdue(wallClock.instant().getEpochSecond())
+                ? List.of(overdue(last.timeSeconds(), last.alertAfterSeconds()))
+                : List.of();
+    }
+
+    static Alert overdue(long lastSeconds, long limitSeconds) {
+        return AlertKind.BACKUP_OVERDUE
+                .alert(
+                        Severity.WARNING,
+                        "backup",
+                        "The cluster has had no complete backup since " + Instant.ofEpochSecond(lastSeconds))
+                .setAdvice("The limit is " + DurationText.describe(limitSeconds)
+                        + ". Read the log of the unit or CronJob nexus-backup. A backup with --alert-after changes the limit."
+                        + " Replace DIRECTORY with a new directory.")
+                .addCommands(Remedy.nexus("backup").operand("DIRECTORY").text())
+                .build();
+    }
+
+    private LastBackup last() {
+        return LastBackup.read(store.segment(META_SEGMENT));
+    }
+}

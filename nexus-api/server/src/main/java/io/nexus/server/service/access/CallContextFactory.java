@@ -1,0 +1,69 @@
+package io.nexus.server.service.access;
+
+import io.nexus.cluster.raft.Author;
+import io.nexus.server.service.CommandIds;
+import io.nexus.server.service.directory.PoolDirectory;
+import io.nexus.server.service.directory.PoolResolver;
+import io.nexus.statemachine.model.Credential;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * Creates the {@link CallContext} of each call. A class that holds the factory can act with any scope, so only access
+ * control and the node's internal tasks may use it. Thread-safe; never blocks.
+ */
+public final class CallContextFactory {
+    private final CallContext.Caller unlimited;
+    private final RevocationFence fence;
+
+    /** Takes the node's unrestricted components. */
+    public CallContextFactory(
+            PoolDirectory directory,
+            PoolResolver resolver,
+            CommandIds ids,
+            Supplier<List<Credential>> credentials,
+            RevocationFence fence) {
+        this.fence = fence;
+        this.unlimited = new CallContext.Caller(
+                Scope.ALL,
+                directory,
+                resolver,
+                ids,
+                new TenantPools(directory, resolver.ispPools(), credentials),
+                new TenantIds(directory, resolver.ispPools().catalogue(), credentials));
+    }
+
+    /**
+     * Creates the context of a call without a credential.
+     *
+     * @param scope {@link Scope#ALL} for an internal task
+     * @param deadlineNanos a {@link System#nanoTime} value
+     */
+    public CallContext create(Scope scope, long deadlineNanos) {
+        return create(scope, Author.NONE, deadlineNanos);
+    }
+
+    /** Returns whether this node's catalogue is stale, and a peer reports that the credential has ended. */
+    public boolean hasEndedElsewhere(Credential credential) {
+        return fence.hasEndedElsewhere(credential);
+    }
+
+    /** Creates the context of one call. */
+    public CallContext create(Scope scope, Author author, long deadlineNanos) {
+        return create(scope, author, /* hasBngRole= */ false, deadlineNanos);
+    }
+
+    /** Creates the context of one call, and records whether its credential has the role {@code bng}. */
+    public CallContext create(Scope scope, Author author, boolean hasBngRole, long deadlineNanos) {
+        CallContext.Caller caller = scope.equals(Scope.ALL)
+                ? unlimited
+                : new CallContext.Caller(
+                        scope,
+                        scope.restrict(unlimited.directory()),
+                        scope.restrict(unlimited.resolver()),
+                        scope.restrict(unlimited.ids()),
+                        unlimited.tenants(),
+                        unlimited.tenantIds());
+        return new CallContext(caller, author, hasBngRole, fence, deadlineNanos);
+    }
+}

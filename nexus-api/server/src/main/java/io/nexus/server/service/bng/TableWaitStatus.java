@@ -1,0 +1,86 @@
+package io.nexus.server.service.bng;
+
+import io.nexus.api.v1.TableWait;
+import io.nexus.cluster.common.Remedy;
+import io.nexus.cluster.metrics.Meters;
+import io.nexus.cluster.metrics.MetricNames;
+import io.nexus.server.service.access.Scope;
+import io.nexus.server.service.directory.PoolDirectory;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.rows.AwaitedTablesRow;
+import io.nexus.statemachine.rows.AwaitedTablesRow.Awaited;
+import java.time.InstantSource;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Describes to the operator why the addresses that a pool has gained are not given out yet: a BNG has listed sessions among
+ * them, so they wait for its next table. Reads only memory.
+ */
+public final class TableWaitStatus {
+    private static final int LISTED_MAX = 100;
+    private static final int NAMED_MAX = 3;
+
+    private TableWaitStatus() {}
+
+    /** Returns null if no address of the pool waits. A limited caller gets only the names of the BNGs with its own scope. */
+    public static @Nullable TableWait of(PoolEntry pool, PoolDirectory pools, Scope scope) {
+        AwaitedTablesRow row = pools.awaitedTables(pool.instance());
+        if (row.bngs().isEmpty()) {
+            return null;
+        }
+        List<String> names = row.bngs().stream()
+                .filter(each -> scope.isUnlimited() || each.bng().tenant() == scope.tenant())
+                .map(each -> each.bng().gateway())
+                .distinct()
+                .limit(LISTED_MAX)
+                .toList();
+        long addresses = row.units().stream()
+                .mapToLong(range -> range.last() - range.first() + 1)
+                .sum();
+        return TableWait.newBuilder()
+                .setAddresses(addresses)
+                .setSinceMs(row.bngs().stream()
+                        .mapToLong(Awaited::sinceMillis)
+                        .min()
+                        .orElseThrow())
+                .addAllBngs(names)
+                .setSummary((addresses == 1 ? "1 new address waits" : addresses + " new addresses wait")
+                        + " for the session table of " + describe(names) + ", whose sessions may use some of them.")
+                .build();
+    }
+
+    /** Returns a text such as "BNG bng-1", for the names of a {@link TableWait}. */
+    public static String describe(List<String> names) {
+        if (names.isEmpty()) {
+            return "a BNG with another scope";
+        }
+        int more = names.size() - NAMED_MAX;
+        return (names.size() == 1 ? "BNG " : "BNGs ")
+                + String.join(", ", names.subList(0, Math.min(names.size(), NAMED_MAX)))
+                + (more > 0 ? " and " + more + " more" : "");
+    }
+
+    /** Returns the command with which a pool stops waiting for one BNG, whether it is learning or has gained addresses. */
+    public static String waiveCommand(String poolId, String bng) {
+        return Remedy.nexus("pool resume")
+                .operand(poolId)
+                .option("--waive", bng)
+                .option("--accept-risk")
+                .text();
+    }
+
+    public static void register(Meters meters, PoolDirectory pools, InstantSource clock) {
+        meters.family(MetricNames.POOL_TABLE_WAIT, samples -> {
+            for (PoolEntry pool : pools.all()) {
+                TableWait wait = of(pool, pools, Scope.ALL);
+                if (wait != null) {
+                    samples.add(
+                            Math.max(0, clock.millis() - wait.getSinceMs()) / 1e3,
+                            "pool",
+                            pool.spec().id());
+                }
+            }
+        });
+    }
+}

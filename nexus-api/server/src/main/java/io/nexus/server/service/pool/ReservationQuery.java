@@ -1,0 +1,58 @@
+package io.nexus.server.service.pool;
+
+import io.nexus.cluster.error.Problem;
+import io.nexus.server.service.RequestValidator;
+import io.nexus.server.service.history.UnitReader.Reservation;
+import io.nexus.server.service.pool.PoolReader.ReservationListing;
+import io.nexus.server.service.read.ReadPosition;
+import io.nexus.statemachine.model.AddressText;
+import io.nexus.statemachine.model.Parsed;
+import io.nexus.statemachine.model.Prefix;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Selects one page of a pool's reservations, in address order. A pool has at most 65,536, so the query filters the whole
+ * list. A page token is the first prefix of its page.
+ *
+ * @param prefix matches the reservations that overlap it; null for any
+ * @param from null for the first page
+ */
+public record ReservationQuery(
+        @Nullable Prefix prefix, int pageSize, @Nullable Prefix from) {
+    private static final int PAGE_SIZE_MAX = 1_000;
+
+    /**
+     * Validates the fields of a request, or throws a {@code ProblemException}.
+     *
+     * @param pageSize 0 for all reservations
+     */
+    public static ReservationQuery of(String prefix, long pageSize, String pageToken) {
+        if (pageSize < 0 || pageSize > PAGE_SIZE_MAX) {
+            throw Problem.field("page_size", "%d is not between 1 and %d.", pageSize, PAGE_SIZE_MAX)
+                    .exception();
+        }
+        Parsed<Prefix> from = AddressText.parseAddressOrPrefix(pageToken);
+        if (!pageToken.isEmpty() && !from.isOk()) {
+            throw Problem.field("page_token", "The value is not a page token. Pass the token of the previous page.")
+                    .exception();
+        }
+        return new ReservationQuery(
+                RequestValidator.prefixFilter(prefix),
+                pageSize == 0 ? Integer.MAX_VALUE : (int) pageSize,
+                from.isOk() ? from.get() : null);
+    }
+
+    ReservationListing page(List<Reservation> all, List<ReadPosition> asOf) {
+        List<Reservation> rest = all.stream()
+                .filter(each -> prefix == null || prefix.overlaps(each.prefix()))
+                .filter(each -> from == null || from.compareTo(each.prefix()) <= 0)
+                .sorted(Comparator.comparing(Reservation::prefix))
+                .toList();
+        return rest.size() <= pageSize
+                ? new ReservationListing(rest, "", asOf)
+                : new ReservationListing(
+                        rest.subList(0, pageSize), rest.get(pageSize).prefix().toString(), asOf);
+    }
+}

@@ -1,0 +1,92 @@
+package io.nexus.server.service.pool;
+
+import io.nexus.cluster.common.concurrent.Futures;
+import io.nexus.cluster.error.Problem;
+import io.nexus.server.service.Idempotency;
+import io.nexus.server.service.access.CallContext;
+import io.nexus.server.service.access.Scope;
+import io.nexus.statemachine.model.AddressRange;
+import io.nexus.statemachine.model.Parsed;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.model.SplitMarks;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Refuses, with a retryable error, the requests that could take an address or be lost during a {@linkplain SplitMarks split}.
+ * The local catalogue may lag, so a closed pool's segment also checks requested addresses and reservations. Never blocks.
+ */
+public final class SplitFence {
+    private SplitFence() {}
+
+    /** Throws if a split covers one of the addresses, which may have no pool at the moment. */
+    public static void checkAddresses(String space, AddressRange addresses, CallContext context) {
+        Map<String, String> marker = marker(context);
+        if (space.equals(marker.get(SplitMarks.SPACE_KEY))) {
+            Parsed<AddressRange> range = AddressRange.parse(marker.getOrDefault(SplitMarks.RANGE_KEY, ""));
+            if (range.problem() == null && range.get().overlaps(addresses)) {
+                throw refusal();
+            }
+        }
+    }
+
+    /** Throws if the pool with this id is being split, even if it is deleted already. */
+    public static void checkId(String poolId, Idempotency request, CallContext context) {
+        if (poolId.equals(marker(context).get(SplitMarks.POOL_KEY))
+                && !isOwn(request, context)
+                && context.scope().allowsTarget(poolId)) {
+            throw refusal();
+        }
+    }
+
+    /** Returns the pool, or throws if it is closed to the request. */
+    public static PoolEntry requireOpen(PoolEntry pool, Idempotency request, CallContext context) {
+        if (SplitMarks.isClosed(pool.spec()) && !isOwn(request, context)) {
+            throw refusal();
+        }
+        return pool;
+    }
+
+    /** Checks a pool that is to be created or updated. The marker affects all tenants, so no limited credential may write it. */
+    static void checkDefinition(PoolSpec pool, Idempotency request, CallContext context) {
+        if (pool.id().equals(SplitMarks.MARKER) && !context.scope().isUnlimited()) {
+            throw Scope.outsideTarget(pool.id());
+        }
+        if (!isOwn(request, context)) {
+            checkAddresses(pool.space(), pool.addresses(), context);
+        }
+    }
+
+    /** Fails for a closed pool, unless the meta group's leader confirms that an operator has deleted the marker. */
+    static CompletableFuture<PoolEntry> requireUpdatable(PoolEntry pool, Idempotency request, CallContext context) {
+        if (!SplitMarks.isClosed(pool.spec()) || isOwn(request, context)) {
+            return CompletableFuture.completedFuture(pool);
+        }
+        return Futures.either(
+                Futures.guarded(() -> context.resolver().fetchPool("id", SplitMarks.MARKER, context.deadlineNanos())),
+                marker -> CompletableFuture.failedFuture(refusal()),
+                problem -> problem.reason() == Reason.NO_SUCH_POOL
+                                && context.scope().isUnlimited()
+                        ? CompletableFuture.completedFuture(pool)
+                        : CompletableFuture.failedFuture(refusal()));
+    }
+
+    private static Map<String, String> marker(CallContext context) {
+        PoolEntry marker = context.directory().splitMarker();
+        return marker == null ? Map.of() : marker.spec().metadata();
+    }
+
+    /** Any client can choose its request id, but only a credential without limits can run a split. */
+    private static boolean isOwn(Idempotency request, CallContext context) {
+        String id = request.requestId();
+        return id != null
+                && id.startsWith(SplitMarks.REQUEST_ID_PREFIX)
+                && context.scope().isUnlimited();
+    }
+
+    private static RuntimeException refusal() {
+        return Problem.of(Reason.SEGMENT_RECOVERING, SplitMarks.REFUSAL).exception();
+    }
+}

@@ -1,0 +1,173 @@
+package io.nexus.server.service.sync;
+
+import io.nexus.api.v1.ListingRequest;
+import io.nexus.api.v1.ListingResponse;
+import io.nexus.cluster.common.concurrent.Futures;
+import io.nexus.cluster.error.Problem;
+import io.nexus.cluster.raft.CommandRouter;
+import io.nexus.server.service.Outcomes;
+import io.nexus.server.service.RequestValidator;
+import io.nexus.server.service.Requests;
+import io.nexus.server.service.access.CallContext;
+import io.nexus.server.service.access.Scope;
+import io.nexus.server.service.bng.BngQueryService;
+import io.nexus.server.service.bng.BngStatus;
+import io.nexus.statemachine.command.ListingStep;
+import io.nexus.statemachine.command.ListingStep.Action;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.model.AddressText;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.Ids;
+import io.nexus.statemachine.model.ListingMark;
+import io.nexus.statemachine.model.Parsed;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.TableToken;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Serves the steps of {@code nexus bng sync}, each as one {@link ListingStep}. The node keeps no state. Thread-safe; never blocks. */
+public final class ListingService {
+    private static final long AGE_SECONDS_MAX = TimeUnit.DAYS.toSeconds(1);
+
+    private final CommandRouter router;
+    private final SyncService sync;
+    private final BngQueryService bngs;
+
+    public ListingService(CommandRouter router, SyncService sync, BngQueryService bngs) {
+        this.router = router;
+        this.sync = sync;
+        this.bngs = bngs;
+    }
+
+    public CompletableFuture<ListingResponse> compare(ListingRequest request, CallContext context) {
+        return serve(request, EnumSet.range(Action.BEGIN, Action.COMPARE), context);
+    }
+
+    public CompletableFuture<ListingResponse> apply(ListingRequest request, CallContext context) {
+        return serve(request, EnumSet.range(Action.PROTECT, Action.OPT_OUT), context);
+    }
+
+    private CompletableFuture<ListingResponse> serve(ListingRequest request, Set<Action> allowed, CallContext context) {
+        return Futures.guarded(() -> {
+            sync.requireReady(context);
+            context.scope().requireGateway(SyncService.required("bng", request.getBng()));
+            Parsed<Prefix> address = AddressText.parseAddress(request.getBng());
+            String label = address.isOk() ? address.get().address() : request.getBng();
+            Action action = allowed.stream()
+                    .filter(each -> request.getStep().isEmpty() || each.name().equals(request.getStep()))
+                    .findFirst()
+                    .orElseThrow(() -> Problem.field("step", "The step must be one of %s.", allowed)
+                            .exception());
+            RequestValidator.throwIfInvalid(
+                    "entries",
+                    request.getEntriesCount() > ListingStep.ENTRIES_MAX
+                            ? "The limit is " + ListingStep.ENTRIES_MAX + "."
+                            : null);
+            RequestValidator.throwIfInvalid(
+                    "age_seconds",
+                    Integer.toUnsignedLong(request.getAgeSeconds()) > AGE_SECONDS_MAX ? "The limit is a day." : null);
+            long period = Integer.toUnsignedLong(request.getPeriodSeconds());
+            RequestValidator.throwIfInvalid(
+                    "period_seconds",
+                    period != 0 && (period < ListingStep.PERIOD_SECONDS_MIN || period > ListingStep.PERIOD_SECONDS_MAX)
+                            ? "The period must be between 10 seconds and a day."
+                            : null);
+            return context.resolvePool("pool_id", RequestValidator.pool("pool_id", request.getPoolId()))
+                    .thenCompose(pool -> {
+                        boolean wasOptedIn = context.directory().optedIn(pool.instance()).stream()
+                                .anyMatch(row -> row.isCalled(label));
+                        return identify(label, action, context)
+                                .thenCompose(bng -> router.submit(
+                                        pool.segment(),
+                                        context.ids().next(),
+                                        step(request, action, pool, label, bng, context.scope()),
+                                        context))
+                                .thenApply(
+                                        result -> response(action, pool, (Outcome.Compared) Outcomes.accepted(result))
+                                                .setOptedIn(wasOptedIn)
+                                                .build());
+                    });
+        });
+    }
+
+    /** One BNG's listing must not end the sessions of another with the same name. The steps that go to every pool skip the search. */
+    private CompletableFuture<Bng> identify(String label, Action action, CallContext context) {
+        if (action == Action.BEGIN || action == Action.SCAN || action == Action.OPT_OUT) {
+            return CompletableFuture.completedFuture(Bng.named(label));
+        }
+        return bngs.list(label, Requests.Freshness.ANY, context).thenApply(listing -> {
+            List<Bng> found = listing.bngs().stream()
+                    .map(BngStatus::identities)
+                    .flatMap(identities -> identities.stream()
+                            .filter(bng -> ListingMark.isCalled(bng, label))
+                            .limit(1))
+                    .toList();
+            RequestValidator.throwIfInvalid(
+                    "bng",
+                    found.size() > 1
+                            ? "Several BNGs have this name or address. Choose one that is unique in `nexus bng list`."
+                            : null);
+            return found.isEmpty() ? Bng.named(label) : found.get(0);
+        });
+    }
+
+    private static ListingStep step(
+            ListingRequest request, Action action, PoolEntry pool, String label, Bng bng, Scope scope) {
+        TableToken none = new TableToken(0, 0, 0, 0);
+        return new ListingStep(
+                action,
+                pool.instance(),
+                label,
+                bng,
+                action == Action.BEGIN || action == Action.OPT_OUT
+                        ? none
+                        : SyncToken.parse("token", request.getToken())
+                                .segments()
+                                .getOrDefault(pool.segment(), none),
+                TimeUnit.SECONDS.toMillis(request.getAgeSeconds()),
+                Integer.toUnsignedLong(request.getCursor()),
+                request.getEntriesList().stream()
+                        .map(entry -> new ListingStep.Entry(
+                                unit(entry.getIp(), pool),
+                                scope.allowsRealm(Ids.realm(entry.getSubscriberId())) ? entry.getSubscriberId() : ""))
+                        .toList(),
+                action == Action.PROTECT || action == Action.STOP_AWAITING || action == Action.COUNT_TABLE
+                        ? TimeUnit.SECONDS.toMillis(request.getPeriodSeconds())
+                        : 0);
+    }
+
+    private static Prefix unit(String ip, PoolEntry pool) {
+        RequestValidator.throwIfInvalid("ip", ip.isEmpty() ? "A value is required." : null);
+        return Objects.requireNonNull(RequestValidator.unit(ip, pool.spec()));
+    }
+
+    private static ListingResponse.Builder response(Action action, PoolEntry pool, Outcome.Compared outcome) {
+        ListingResponse.Builder response = ListingResponse.newBuilder().setNextCursor((int) outcome.nextUnit());
+        if (action == Action.BEGIN) {
+            response.setToken(new SyncToken(0, Map.of(pool.segment(), outcome.token())).encode());
+        }
+        for (ListingStep.Finding finding : outcome.findings()) {
+            boolean beganAfterLoss = finding.verdict() == ListingStep.Verdict.AGREED_AFTER_LOSS;
+            response.addFindingsBuilder()
+                    .setIp(
+                            finding.address().isAddress()
+                                    ? finding.address().address()
+                                    : finding.address().toString())
+                    .setVerdict((beganAfterLoss ? ListingStep.Verdict.AGREED : finding.verdict()).name())
+                    .setBeganAfterLoss(beganAfterLoss)
+                    .setSubscriberId(finding.subscriber())
+                    .setGatewayId(finding.gateway())
+                    .setSessionId(finding.session())
+                    .setLine(finding.line())
+                    .setReported(finding.isReported())
+                    .setReplacedSessionId(finding.replacedSession());
+        }
+        return response;
+    }
+}

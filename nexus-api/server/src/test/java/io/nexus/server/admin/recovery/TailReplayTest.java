@@ -1,0 +1,364 @@
+package io.nexus.server.admin.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.nexus.cluster.replication.FeedListener;
+import io.nexus.cluster.replication.sink.ReplicaRowCursor;
+import io.nexus.crdt.Branches;
+import io.nexus.crdt.Position;
+import io.nexus.crdt.Step;
+import io.nexus.crdt.Token;
+import io.nexus.server.admin.recovery.replay.LogReader;
+import io.nexus.server.admin.recovery.replay.OrphanSearch;
+import io.nexus.server.admin.recovery.replay.RecoveryFiles;
+import io.nexus.server.admin.recovery.replay.ScratchCopy;
+import io.nexus.server.admin.recovery.replay.StagedCopies;
+import io.nexus.server.local.LocalCluster;
+import io.nexus.server.local.NoPeers;
+import io.nexus.server.service.TestLog;
+import io.nexus.statemachine.allocator.SegmentEngine;
+import io.nexus.statemachine.audit.SegmentAudit;
+import io.nexus.statemachine.codec.BatchCodec;
+import io.nexus.statemachine.command.Batch;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.Envelope;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.model.AddressPlan;
+import io.nexus.statemachine.model.AllocPolicy;
+import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.HoldPolicy;
+import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.Incarnation;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.PoolSpecBuilder;
+import io.nexus.statemachine.model.PoolTerms;
+import io.nexus.statemachine.model.Thresholds;
+import io.nexus.statemachine.ratis.LogApplier;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.BranchesRow;
+import io.nexus.statemachine.rows.NexusIndexRule;
+import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.rows.UnitRow;
+import io.nexus.statemachine.storage.InMemoryNodeStore;
+import io.nexus.statemachine.storage.SegmentStore;
+import io.nexus.statemachine.storage.SegmentStore.StoreSnapshot;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Replays log tails onto the committed rows of one survivor, installs the result, and allocates from it. */
+class TailReplayTest implements TailReplay.Survivors, FeedListener {
+    private static final int SEGMENT = 1;
+    private static final int POOL = 1;
+    private static final Position GENESIS = Position.start(SEGMENT, 1, 9);
+    private static final long LEASE = 600;
+    private static final long FIRST = 2;
+
+    /** Gives the lowest free address, and frees a released one at once. */
+    private final PoolSpec spec = new PoolSpecBuilder(
+                    "p", "default", TestLog.prefix("10.0.0.0/18"), 32, null, List.of(), List.of(), 0, Map.of())
+            .terms(new PoolTerms(AllocPolicy.LOWEST, HoldPolicy.SOFT, 0, 0, 0, 60, 0, 86_400, false, Thresholds.NONE))
+            .build();
+
+    private final InMemoryNodeStore store = new InMemoryNodeStore(new NexusIndexRule());
+    private final SegmentStore rows = store.segment(SEGMENT);
+    private final TestRaftLog log = new TestRaftLog(1);
+    private final Map<String, TestRaftLog> logs = new HashMap<>(Map.of("a", log));
+    private final List<Position> left = new ArrayList<>();
+
+    private RecoveryFiles files;
+    private TailReplay replay;
+    private Map<OrphanSearch.Candidate, ReplicaReport> conflicts;
+
+    @BeforeEach
+    void commitOneAllocation(@TempDir Path dir) {
+        files = new RecoveryFiles(dir);
+        replay = new TailReplay(files, this);
+        log.append(new Command.OpenPool(new PoolEntry(spec, POOL, SEGMENT))).append(allocate("anna"));
+        commit(log);
+    }
+
+    @Test
+    void entries_applyInLogOrder() throws Exception {
+        log.append(allocate("bert"))
+                .append(release("anna"))
+                .elect(2)
+                .append(allocate("carl"))
+                .afterSeconds(100)
+                .append(new Command.Renew(POOL, Identity.of("bert"), 5_000, 0, Attachment.NONE));
+
+        recover();
+
+        assertThat(allocation(FIRST).holder().subscriber()).isEqualTo("carl");
+        assertThat(allocation(FIRST + 1).expiresAtMillis()).isEqualTo(TestRaftLog.START_MILLIS + 5_100_000);
+    }
+
+    @Test
+    void releasedAddress_goesOnlyToItsHolder_untilTheLeaseWouldEnd() throws Exception {
+        log.append(release("anna"));
+
+        recover();
+
+        assertThat(rows.position().live()).isZero();
+        assertThat(outcomeAt(LEASE - 1, request("other", FIRST))).isInstanceOf(Outcome.Rejected.class);
+        assertThat(unitAt(LEASE - 1, allocate("other"))).isNotEqualTo(FIRST);
+        assertThat(unitAt(LEASE - 1, allocate("anna"))).isEqualTo(FIRST);
+        assertThat(unitAt(LEASE + 1, request("other", FIRST))).isEqualTo(FIRST);
+    }
+
+    @Test
+    void expiredAddress_isHeldForOneMoreLeaseTime() throws Exception {
+        log.afterSeconds(LEASE).append(new Command.Expire(POOL, new long[] {FIRST}));
+
+        recover();
+
+        assertThat(outcomeAt(2 * LEASE - 1, request("other", FIRST))).isInstanceOf(Outcome.Rejected.class);
+        assertThat(unitAt(2 * LEASE + 1, request("other", FIRST))).isEqualTo(FIRST);
+    }
+
+    @Test
+    void formerAddressOfAHolderWhoMoved_goesToNobody() throws Exception {
+        log.append(allocate("bert")).append(release("anna")).append(request("anna", 9));
+        log.append(release("bert"));
+
+        recover();
+
+        assertThat(unitAt(1, allocate("anna"))).isEqualTo(9);
+        assertThat(unitAt(1, allocate("other"))).isEqualTo(FIRST + 2);
+    }
+
+    /** More sessions than one entry releases, and than one page of holds. */
+    @Test
+    void releaseOfALargeGateway_holdsEveryAddress() throws Exception {
+        int sessions = 5_000;
+        log.append(IntStream.range(0, sessions)
+                .mapToObj(i -> new Command.Allocate(
+                        POOL, Identity.of("s" + i), new byte[0], null, null, LEASE, new Attachment("bng", "")))
+                .toArray(Command[]::new));
+        log.append(new Command.ReleaseGateway(POOL, "bng", 0, Command.ReleaseGateway.UNDIVIDED));
+
+        recover();
+
+        assertThat(rows.position().live()).isEqualTo(1);
+        assertThat(unitAt(1, allocate("other"))).isGreaterThan(FIRST + sessions);
+    }
+
+    @Test
+    void conflictingTail_yieldsOnlyTheAllocationsOfItsOwnEntries() throws Exception {
+        log.append(allocate("common"));
+        logs.put(
+                "b",
+                log.copy()
+                        .append(request("deposed", 7))
+                        .append(request("brief", 8))
+                        .append(release("brief")));
+        log.elect(2).append(release("common"));
+
+        recover();
+
+        assertThat(conflicts.keySet())
+                .extracting(found ->
+                        found.holder().subscriber() + " " + found.orphan().unit())
+                .containsExactly("deposed 7", "brief 8");
+        assertThat(conflicts.values()).extracting(ReplicaReport::name).containsOnly("b");
+    }
+
+    @Test
+    void replayedRows_forkWhereTheCommittedRowsEnded() throws Exception {
+        long committed = rows.position().seq();
+        log.append(allocate("bert"));
+
+        recover();
+
+        Branches table = BranchesRow.of(rows);
+        assertThat(table.covers(new Token(SEGMENT, 1, committed), rows.position()))
+                .isEqualTo(Branches.Coverage.SATISFIED);
+        assertThat(table.covers(new Token(SEGMENT, 1, committed + 1), rows.position()))
+                .isEqualTo(Branches.Coverage.LOST);
+    }
+
+    @Test
+    void logOfARebuiltGroup_isReplayedFromItsFirstEntry() throws Exception {
+        Incarnation second = new Incarnation(SEGMENT, 2, 77, rows.position(), List.of("a"), true);
+        logs.put(
+                "a",
+                new TestRaftLog(2)
+                        .append(new Command.BeginIncarnation(second))
+                        .append(new Command.AdoptOrphans(2, List.of(), true))
+                        .append(allocate("bert")));
+
+        recover();
+
+        assertThat(allocation(FIRST + 1).holder().subscriber()).isEqualTo("bert");
+        assertThat(BranchesRow.of(rows).forks())
+                .extracting(Branches.Branch::incarnation)
+                .containsExactly(2, 3);
+    }
+
+    @Test
+    void stagedCopy_changesNothingBeforeItsDecision_andIsInstalledOnce() throws Exception {
+        Position committed = rows.position();
+        log.append(allocate("bert"));
+        Incarnation undecided = stage(1);
+        Incarnation decided = stage(2);
+        assertThat(rows.position()).isEqualTo(committed);
+
+        // A new instance stands for a restart.
+        new StagedCopies(files).install(decided, rows, this);
+        new StagedCopies(files).install(decided, rows, this);
+        new StagedCopies(files).install(undecided, rows, this);
+
+        assertThat(rows.position()).isEqualTo(decided.parent());
+        assertThat(left).containsExactly(committed);
+        new StagedCopies(files).deleteUpTo(SEGMENT, decided.number());
+        assertThat(files.directory().resolve("staged")).isEmptyDirectory();
+        assertThat(files.directory().resolve("scratch")).isEmptyDirectory();
+    }
+
+    @Test
+    void rowsOrLogThatChangeAfterTheSurvey_abortTheReplay() throws Exception {
+        TestRaftLog overwritten = log.copy().elect(2).append(allocate("carl"));
+        log.append(allocate("bert"));
+        RebuildPlan plan = plan();
+
+        logs.put("a", overwritten);
+        try (ScratchCopy copy = replay.copySource(plan)) {
+            assertThatThrownBy(() -> replay.replay(copy, plan.tails().replayed()))
+                    .hasMessageContaining("changed meanwhile");
+        }
+        commit(overwritten);
+        assertThatThrownBy(() -> replay.copySource(plan)).hasMessageContaining("changed while they were copied");
+        assertThat(files.directory().resolve("scratch")).isEmptyDirectory();
+    }
+
+    @Test
+    void entryThatBreaksAnInvariant_endsTheReplayBeforeIt() throws Exception {
+        log.elect(2).append(allocate("bert")).elect(1).append(allocate("carl"));
+        RebuildPlan plan = plan();
+
+        try (ScratchCopy copy = replay.copySource(plan)) {
+            assertThat(replay.replay(copy, plan.tails().replayed())).isFalse();
+            assertThat(copy.fork(2, 1).live()).isEqualTo(2);
+        }
+    }
+
+    private void commit(TestRaftLog from) {
+        LogApplier applier = new LogApplier(rows, GENESIS, 1, new SegmentEngine(SEGMENT), step -> {});
+        for (long i = rows.position() == null ? 0 : rows.position().index() + 1; i <= from.lastIndex(); i++) {
+            var entry = from.read(i).get(0);
+            if (entry.batch().isEmpty()) {
+                applier.skip(entry.term(), i);
+            } else {
+                applier.apply(entry.term(), i, BatchCodec.decode(entry.batch().asReadOnlyByteBuffer()));
+            }
+        }
+    }
+
+    private RebuildPlan plan() {
+        List<ReplicaReport> copies = logs.entrySet().stream()
+                .map(each -> new ReplicaReport(
+                        each.getKey(),
+                        each.getKey(),
+                        true,
+                        rows.position(),
+                        true,
+                        Branches.NONE,
+                        1,
+                        false,
+                        -1,
+                        0,
+                        false,
+                        List.of(),
+                        List.of(each.getValue().summary())))
+                .toList();
+        return RebuildPlan.of(SEGMENT, List.of("a", "b", "c", "d", "e"), copies, "", 1, null);
+    }
+
+    private Incarnation stage(long nonce) throws Exception {
+        RebuildPlan plan = plan();
+        try (ScratchCopy copy = replay.copySource(plan)) {
+            assertThat(replay.replay(copy, plan.tails().replayed())).isTrue();
+            conflicts = replay.conflicts(plan, copy.rows());
+            Position parent = copy.fork(plan.number(), nonce);
+            new StagedCopies(files).stage(copy);
+            return new Incarnation(SEGMENT, plan.number() + 1, 5, parent, List.of("a"), true);
+        }
+    }
+
+    private void recover() throws Exception {
+        new StagedCopies(files).install(stage(1), rows, this);
+        try (StoreSnapshot snapshot = rows.snapshot()) {
+            assertThat(SegmentAudit.run(snapshot, new NexusIndexRule(), bytes -> {})
+                            .violations())
+                    .isEmpty();
+        }
+    }
+
+    /** What the recovered rows would answer so many seconds after the first entry. Commits nothing. */
+    private Outcome outcomeAt(long seconds, Command command) {
+        SegmentEngine engine = new SegmentEngine(SEGMENT);
+        Position at = rows.position();
+        engine.load(rows, at);
+        Batch batch = new Batch(TestRaftLog.START_MILLIS + seconds * 1_000, List.of(new Envelope(1, command)));
+        return engine.apply(batch, at.incarnation(), at.seq() + 1).outcomes().get(0);
+    }
+
+    private long unitAt(long seconds, Command command) {
+        Outcome outcome = outcomeAt(seconds, command);
+        assertThat(outcome).isInstanceOf(Outcome.Accepted.class);
+        return ((Outcome.Accepted) outcome).allocations().get(0).unit();
+    }
+
+    private AllocationRow allocation(long unit) {
+        return (AllocationRow) UnitRow.decode(rows.get(RowKeys.allocation(POOL, unit)));
+    }
+
+    private static Command allocate(String subscriber) {
+        return new Command.Allocate(POOL, Identity.of(subscriber), new byte[0], null, null, LEASE, Attachment.NONE);
+    }
+
+    private Command request(String subscriber, long unit) {
+        return new Command.Allocate(
+                POOL,
+                Identity.of(subscriber),
+                new byte[0],
+                AddressPlan.prefix(spec, unit),
+                null,
+                LEASE,
+                Attachment.NONE);
+    }
+
+    private static Command release(String subscriber) {
+        return new Command.Release(POOL, Identity.of(subscriber), null, 0, "");
+    }
+
+    @Override
+    public ReplicaRowCursor open(ReplicaReport copy, int segment) throws IOException {
+        return ReplicaRowCursor.open(LocalCluster.NODE, segment, "c", new NoPeers(), store);
+    }
+
+    @Override
+    public LogReader log(ReplicaReport copy, int segment, int incarnation) {
+        return logs.get(copy.nodeId());
+    }
+
+    @Override
+    public void beforeBranchReplaced(StoreSnapshot leaving, Branches branches) {
+        left.add(leaving.position());
+    }
+
+    @Override
+    public void onInstalled(int segment) {}
+
+    @Override
+    public void onStep(Step step) {}
+}

@@ -1,5 +1,0 @@
-/** Authentication, authorization, rate limits and the audit log, shared by the gRPC and HTTP ports. */
-@NullMarked
-package io.nexus.api.access;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Produces the report that a node gives about itself for {@code nexus doctor}. */
-@NullMarked
-package io.nexus.api.admin.diagnostics;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Verifies the invariants of each replica and compares the replicas of a segment. */
-@NullMarked
-package io.nexus.api.admin.verify;
-
-import org.jspecify.annotations.NullMarked;

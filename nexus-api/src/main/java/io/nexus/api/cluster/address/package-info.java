@@ -1,5 +1,0 @@
-/** Lets a node change its network addresses and keeps the channels to its peers current. */
-@NullMarked
-package io.nexus.api.cluster.address;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Brings a node into a cluster: initial bootstrap, join, and replacement of a node that lost its disk. The protocol
- * runs on the disk thread of {@link io.nexus.api.cluster.ClusterThreads}; the gRPC handlers never block.
- */
-@NullMarked
-package io.nexus.api.cluster.bootstrap;
-
-import org.jspecify.annotations.NullMarked;

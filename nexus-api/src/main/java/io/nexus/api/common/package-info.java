@@ -1,5 +1,0 @@
-/** Utilities without domain logic: files, API keys, and the parsers of typed times and durations. */
-@NullMarked
-package io.nexus.api.common;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Describes failed requests and maps their reasons to gRPC and HTTP errors. Stateless. */
-@NullMarked
-package io.nexus.api.error;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Declares and collects a node's metrics, and exports them in the Prometheus text format. Thread-safe. */
-@NullMarked
-package io.nexus.api.metrics;
-
-import org.jspecify.annotations.NullMarked;

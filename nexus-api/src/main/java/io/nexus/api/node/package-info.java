@@ -1,5 +1,0 @@
-/** Assembles a node from its components, and defines the order in which they start and stop. */
-@NullMarked
-package io.nexus.api.node;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** gRPC helpers for both ends of peer calls: channels, unary calls and flow-controlled streams. */
-@NullMarked
-package io.nexus.api.peer;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Mutual TLS between nodes: which member a certificate identifies, and the checks of callers and dialed servers. */
-@NullMarked
-package io.nexus.api.peer.tls;
-
-import org.jspecify.annotations.NullMarked;

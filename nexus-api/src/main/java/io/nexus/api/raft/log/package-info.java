@@ -1,5 +1,0 @@
-/** Reads the files that Ratis keeps for a Raft group: log segments, term and vote. */
-@NullMarked
-package io.nexus.api.raft.log;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Metrics of the Raft subsystem, including the selected metrics of Ratis. */
-@NullMarked
-package io.nexus.api.raft.metrics;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Routes a command to the leader of its segment, and retries until the deadline of the caller. */
-@NullMarked
-package io.nexus.api.raft.routing;
-
-import org.jspecify.annotations.NullMarked;

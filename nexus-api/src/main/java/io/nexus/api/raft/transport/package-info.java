@@ -1,5 +1,0 @@
-/** Configures the gRPC transport of Ratis and installs the workarounds in it. */
-@NullMarked
-package io.nexus.api.raft.transport;
-
-import org.jspecify.annotations.NullMarked;

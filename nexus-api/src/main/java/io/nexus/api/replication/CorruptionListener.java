@@ -1,7 +1,0 @@
-package io.nexus.api.replication;
-
-/** Notified when the rows of a local replica do not match its position. Called on any thread; must not block. */
-@FunctionalInterface
-public interface CorruptionListener {
-    void onCorruption(int segment);
-}

@@ -1,8 +1,0 @@
-/**
- * The sending end of the feed: streams changes and snapshots to other nodes. One serving thread sends all change sets,
- * and a few bulk threads serve snapshots and repairs.
- */
-@NullMarked
-package io.nexus.api.replication.source;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Judges what needs an operator's action now, for the status page and {@code nexus alerts}. */
-@NullMarked
-package io.nexus.api.service.alert;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Shows the BNGs that have RADIUS sessions, and warns about those whose accounting does not arrive. */
-@NullMarked
-package io.nexus.api.service.bng;
-
-import org.jspecify.annotations.NullMarked;

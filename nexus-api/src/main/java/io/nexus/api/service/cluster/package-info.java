@@ -1,5 +1,0 @@
-/** Cluster status, membership changes and the feature level. */
-@NullMarked
-package io.nexus.api.service.cluster;
-
-import org.jspecify.annotations.NullMarked;

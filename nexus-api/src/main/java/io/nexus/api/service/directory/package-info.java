@@ -1,5 +1,0 @@
-/** In-memory indexes of pools, pool groups and ISPs, derived from the local replicas. */
-@NullMarked
-package io.nexus.api.service.directory;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * Request types, validation and idempotency that all services share. Services do not depend on the gRPC or HTTP server.
- */
-@NullMarked
-package io.nexus.api.service;
-
-import org.jspecify.annotations.NullMarked;

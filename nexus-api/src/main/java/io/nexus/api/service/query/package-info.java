@@ -1,5 +1,0 @@
-/** Lists allocations by filter, in pages or as a stream. */
-@NullMarked
-package io.nexus.api.service.query;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Finds RADIUS sessions, and decides whether and where a Disconnect-Request (RFC 5176) may be sent for them. */
-@NullMarked
-package io.nexus.api.service.radius.disconnect;
-
-import org.jspecify.annotations.NullMarked;

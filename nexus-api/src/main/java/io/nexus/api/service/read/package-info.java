@@ -1,8 +1,0 @@
-/**
- * Reads with a consistency requirement. {@code ReadCoordinator} is the entry point; it combines the local replicas,
- * read barriers and linearizable reads from leaders.
- */
-@NullMarked
-package io.nexus.api.service.read;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Reads and writes subscriber, session and device records. */
-@NullMarked
-package io.nexus.api.service.record;
-
-import org.jspecify.annotations.NullMarked;

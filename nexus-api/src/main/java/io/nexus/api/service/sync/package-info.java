@@ -1,5 +1,0 @@
-/** Serves {@code SyncGateway}, by which a BNG keeps its leases and states its session table. */
-@NullMarked
-package io.nexus.api.service.sync;
-
-import org.jspecify.annotations.NullMarked;

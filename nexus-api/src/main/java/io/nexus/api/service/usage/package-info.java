@@ -1,5 +1,0 @@
-/** Records the utilization of pools over time, forecasts it, and maps their address space. */
-@NullMarked
-package io.nexus.api.service.usage;
-
-import org.jspecify.annotations.NullMarked;

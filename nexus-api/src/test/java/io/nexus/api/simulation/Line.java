@@ -1,4 +1,0 @@
-package io.nexus.api.simulation;
-
-/** A subscriber's access line, on either protocol. The {@link Trace} groups its events by line. */
-interface Line {}
