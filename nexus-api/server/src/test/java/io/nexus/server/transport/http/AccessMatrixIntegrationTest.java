@@ -24,6 +24,7 @@ import io.nexus.cluster.common.ApiKeys;
 import io.nexus.cluster.tls.CertificateAuthority;
 import io.nexus.cluster.tls.PemWriter;
 import io.nexus.server.access.AccessRules;
+import io.nexus.server.local.HttpFixture;
 import io.nexus.server.local.LocalNodes;
 import io.nexus.server.transport.http.AccessProbe.Response;
 import io.nexus.server.transport.http.AccessProbe.Verdict;

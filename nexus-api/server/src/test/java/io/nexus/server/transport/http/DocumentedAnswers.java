@@ -3,7 +3,7 @@ package io.nexus.server.transport.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.nexus.server.transport.http.HttpFixture.Answer;
+import io.nexus.server.local.HttpFixture.Answer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -11,12 +11,12 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** Holds answers to an OpenAPI document: status, media type, and the shape of the body, field by field. */
-final class DocumentedAnswers {
+public final class DocumentedAnswers {
     private final JsonNode document;
     private final StrictSchemaValidator validator;
     private final Set<String> seen = new TreeSet<>();
 
-    DocumentedAnswers(JsonNode document) {
+    public DocumentedAnswers(JsonNode document) {
         this.document = document;
         this.validator = new StrictSchemaValidator(document);
     }
@@ -54,7 +54,7 @@ final class DocumentedAnswers {
         return forms.isEmpty() ? List.of(what) : forms;
     }
 
-    void check(String method, String path, Answer answer) {
+    public void check(String method, String path, Answer answer) {
         String template = template(method, path.replaceFirst("\\?.*", ""));
         JsonNode operation = document.path("paths").path(template).path(method.toLowerCase(Locale.ROOT));
         String what = method + " " + template + " " + answer.status();

@@ -2,8 +2,9 @@ package io.nexus.server.transport.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.server.local.HttpFixture;
+import io.nexus.server.local.HttpFixture.Answer;
 import io.nexus.server.local.LocalCluster;
-import io.nexus.server.transport.http.HttpFixture.Answer;
 import java.time.Instant;
 import java.util.Locale;
 import org.junit.jupiter.api.AfterEach;

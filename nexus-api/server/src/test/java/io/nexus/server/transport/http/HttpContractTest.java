@@ -2,8 +2,9 @@ package io.nexus.server.transport.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.server.local.HttpFixture;
+import io.nexus.server.local.HttpFixture.Answer;
 import io.nexus.server.local.LocalCluster;
-import io.nexus.server.transport.http.HttpFixture.Answer;
 import io.nexus.statemachine.command.Command;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

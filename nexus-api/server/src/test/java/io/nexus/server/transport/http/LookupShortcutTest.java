@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.nexus.cluster.metrics.MetricNames;
-import io.nexus.server.transport.http.HttpFixture.Answer;
+import io.nexus.server.local.HttpFixture;
+import io.nexus.server.local.HttpFixture.Answer;
 import io.nexus.server.transport.http.route.Exchange;
 import io.nexus.server.transport.http.route.LookupShortcut;
 import org.junit.jupiter.api.AfterEach;

@@ -2,7 +2,8 @@ package io.nexus.server.transport.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.server.transport.http.HttpFixture.Answer;
+import io.nexus.server.local.HttpFixture;
+import io.nexus.server.local.HttpFixture.Answer;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;

@@ -8,6 +8,7 @@ import io.javalin.http.HandlerType;
 import io.nexus.cluster.error.StatusTable;
 import io.nexus.server.access.AccessRules;
 import io.nexus.server.access.Permission;
+import io.nexus.server.local.HttpFixture;
 import io.nexus.server.transport.http.json.OpenApiDocument;
 import io.nexus.statemachine.model.Reason;
 import io.swagger.v3.parser.OpenAPIV3Parser;

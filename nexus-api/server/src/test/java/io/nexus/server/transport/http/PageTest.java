@@ -3,7 +3,8 @@ package io.nexus.server.transport.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.nexus.server.transport.http.HttpFixture.Answer;
+import io.nexus.server.local.HttpFixture;
+import io.nexus.server.local.HttpFixture.Answer;
 import io.nexus.server.transport.http.route.PageRoutes;
 import java.io.IOException;
 import java.net.URISyntaxException;

@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.nexus.server.local.HttpFixture;
+import io.nexus.server.local.HttpFixture.Answer;
 import io.nexus.server.local.LocalCluster;
-import io.nexus.server.transport.http.HttpFixture.Answer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

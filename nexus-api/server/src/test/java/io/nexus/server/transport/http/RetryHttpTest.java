@@ -2,6 +2,7 @@ package io.nexus.server.transport.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.server.local.HttpFixture;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

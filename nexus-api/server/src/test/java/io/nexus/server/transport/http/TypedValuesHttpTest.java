@@ -3,6 +3,7 @@ package io.nexus.server.transport.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.server.local.HttpFixture;
 import java.net.URLEncoder;
 import java.time.Instant;
 import java.time.ZoneOffset;

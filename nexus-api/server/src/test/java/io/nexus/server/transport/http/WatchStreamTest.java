@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.nexus.server.local.HttpFixture;
 import io.nexus.server.local.LocalCluster;
 import java.io.BufferedReader;
 import java.io.IOException;
