@@ -32,11 +32,6 @@ final class EnumSurface {
         return surface;
     }
 
-    /** A {@link Reason} is stored by its code and sent by its name, so its position in the enum may change. */
-    static boolean isOrdinalOfReason(String line) {
-        return line.startsWith(Reason.class.getName() + " ") && line.contains(" ordinal ");
-    }
-
     private static void addConstants(Surface surface, Class<?> type) throws ReflectiveOperationException {
         Object[] constants = type.getEnumConstants();
         for (int ordinal = 0; ordinal < constants.length; ordinal++) {

@@ -57,7 +57,6 @@ class StableSurfaceTest {
         return switch (name) {
             case "cli" -> RemovedOption.replaceAllIn(released);
             case "http" -> released.without(RETIRED_ERRORS::contains);
-            case "enums" -> released.without(EnumSurface::isOrdinalOfReason);
             default -> released;
         };
     }
