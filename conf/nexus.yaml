@@ -62,8 +62,7 @@ hashring:
   # NEXUS_VIRTUAL_NODES)
   virtual_nodes: 150
   # Voting replicas per segment, capped at the number of nodes. 0 means 3, or 5 in a cluster that
-  # was bootstrapped with five or more nodes from feature level 3. (whole number from 0 to 7;
-  # NEXUS_REPLICATION)
+  # was bootstrapped with five or more nodes. (whole number from 0 to 7; NEXUS_REPLICATION)
   replication: 0
   # Time before an unreachable node's voting replicas move to other nodes, if there are enough.
   # (duration from 1s to 720h; NEXUS_REBALANCE_DELAY)
