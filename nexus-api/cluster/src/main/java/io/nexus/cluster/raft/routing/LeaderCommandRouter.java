@@ -170,11 +170,10 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
     @Nullable
     Problem admissionProblem(Command command, int encodedBytes) {
         int level = featureLevel();
-        boolean needsHigherLevel = command.requiredFeatureLevel() > level;
-        if (level < FeatureLevel.LOWEST_SERVED && (needsHigherLevel || !UpgradeCommands.contains(command))) {
+        if (level < FeatureLevel.LOWEST_SERVED && !UpgradeCommands.contains(command)) {
             return problems.upgradeNotFinalized(level);
         }
-        if (needsHigherLevel) {
+        if (command.requiredFeatureLevel() > level) {
             return problems.upgradeRequired(command.requiredFeatureLevel(), level);
         }
         if (encodedBytes > limits.maxCommandBytes) {

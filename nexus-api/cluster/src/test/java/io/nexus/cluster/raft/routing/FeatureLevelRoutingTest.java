@@ -1,7 +1,6 @@
 package io.nexus.cluster.raft.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.nexus.cluster.error.Problem;
@@ -73,7 +72,7 @@ final class FeatureLevelRoutingTest {
     @Test
     void commandOfAnUpgrade_stillNeedsItsOwnLevel() {
         Command backup = new RecordBackup(1_800_000_000, 0);
-        assertThatThrownBy(() -> submit(backup)).hasMessageContaining("nexus upgrade finalize");
+        assertThat(Problems.of(catchThrowable(() -> submit(backup))).reason()).isEqualTo(Reason.UPGRADE_REQUIRED);
 
         level.set(backup.requiredFeatureLevel());
         submit(backup);
