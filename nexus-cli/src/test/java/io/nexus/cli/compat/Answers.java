@@ -134,7 +134,7 @@ final class Answers {
         return asked;
     }
 
-    /** Up to version 0.3.0, the automatic interval had no limit; see "Before you upgrade" in docs/releases.md. */
+    /** Up to version 0.3.0, the automatic interval had no limit; see "Version 0.4.0" in docs/releases.md. */
     private static JsonNode withCorrectedInterval(JsonNode recorded) {
         if (recorded.at("/body/0/reply:Acct-Interim-Interval/value") instanceof ArrayNode seconds) {
             seconds.set(0, Long.toString(Math.min(seconds.get(0).asLong(), 1_200)));
