@@ -228,7 +228,8 @@ final class StartupGate {
             @Override
             public int featureLevel() {
                 Components running = components;
-                return running == null ? FeatureLevel.BASE : running.router.featureLevel();
+                // Every call fails as NODE_STARTING until the gate opens, and no service may blame an upgrade for that.
+            return running == null ? FeatureLevel.HIGHEST : running.router.featureLevel();
             }
         };
     }
