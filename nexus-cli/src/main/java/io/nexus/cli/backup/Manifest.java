@@ -29,8 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param base the name of the sibling directory with the base backup, or null for a full backup
  * @param baseSha256 the checksum of the base's manifest
  * @param records null in format 1, which has no records
- * @param featureLevel the cluster's feature level, or null at level 0. The first release refuses a manifest with this
- *     field, and so never meets rows that it cannot decode.
+ * @param featureLevel the cluster's feature level, or null at level 0, whose manifests lack the field
  */
 public record Manifest(
         int format,

@@ -209,13 +209,12 @@ public final class LocalRouter implements CommandRouter {
 
     @Override
     public CompletableFuture<CommandResult> submit(int segment, long commandId, Command proposed, long deadlineNanos) {
-        boolean needsHigherLevel = proposed.requiredFeatureLevel() > featureLevel;
-        if (featureLevel < FeatureLevel.LOWEST_SERVED && (needsHigherLevel || !UpgradeCommands.contains(proposed))) {
+        if (featureLevel < FeatureLevel.LOWEST_SERVED && !UpgradeCommands.contains(proposed)) {
             return CompletableFuture.failedFuture(
                     Problem.of(Reason.UPGRADE_NOT_FINALIZED, "Run `nexus upgrade finalize`.")
                             .exception());
         }
-        if (needsHigherLevel) {
+        if (proposed.requiredFeatureLevel() > featureLevel) {
             throw new AssertionError(proposed + " is above feature level " + featureLevel);
         }
         Command command = DedupCommand.unwrap(proposed);

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 record ReleaseWarnings(List<SearchLease> leasesInUse) {
     private static final long SEARCH_SECONDS_MAX = 3;
 
-    /** Reads the subscriber's leases. A failed search, as on a node of an earlier release, must not prevent the release. */
+    /** Reads the subscriber's leases. A failed search must not prevent the release. */
     static ReleaseWarnings read(NexusClient client, String subscriber) {
         try {
             SearchResponse found = Responses.await(client.search(

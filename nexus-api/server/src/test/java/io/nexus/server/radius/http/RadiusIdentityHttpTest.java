@@ -444,7 +444,7 @@ class RadiusIdentityHttpTest extends RadiusSessionTestBase {
         http.pool("other", "10.1.0.0/29", "\"ttl\":3600");
         http.post("/api/v1/groups", "{\"id\":\"group\",\"pools\":[\"v4\",\"other\"]}");
         String query = "pool_id=group&second_line=" + secondLine;
-        String older = line("cpe", 1).query(query).up().ip();
+        line("cpe", 1).query(query).up();
         http.cluster.passSeconds(120);
         RadiusLine running = line("cpe", 1)
                 .query(query)

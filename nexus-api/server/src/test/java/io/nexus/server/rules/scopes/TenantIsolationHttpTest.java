@@ -533,7 +533,7 @@ final class TenantIsolationHttpTest {
     private final class Caller {
         private final String[] headers;
 
-        public Caller(String key) {
+        Caller(String key) {
             headers = key == null ? new String[0] : new String[] {"Accept", "*/*", "Authorization", "Bearer " + key};
         }
 
@@ -553,7 +553,7 @@ final class TenantIsolationHttpTest {
             return expect(200, "GET", path, null);
         }
 
-        public Answer allocate(String subscriber, String pool) {
+        Answer allocate(String subscriber, String pool) {
             return expect(
                     201,
                     "POST",
