@@ -229,7 +229,7 @@ final class StartupGate {
             public int featureLevel() {
                 Components running = components;
                 // Every call fails as NODE_STARTING until the gate opens, and no service may blame an upgrade for that.
-            return running == null ? FeatureLevel.HIGHEST : running.router.featureLevel();
+                return running == null ? FeatureLevel.HIGHEST : running.router.featureLevel();
             }
         };
     }
