@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class AllocatorLayersTest {
     private static final Path ALLOCATOR =
             Path.of("../nexus-statemachine/src/main/java/io/nexus/statemachine/allocator");
-    private static final Path RADIUS_SERVICE = Path.of("../nexus-api/src/main/java/io/nexus/server/radius");
+    private static final Path RADIUS_SERVICE = Path.of("../nexus-api/server/src/main/java/io/nexus/server/radius");
 
     /** Each package may use only itself and those before it. The last is the allocator's own. */
     private static final List<String> LAYERS =
@@ -85,7 +85,7 @@ class AllocatorLayersTest {
     private static List<String> levelTesters(Path root) throws IOException {
         List<String> names = new ArrayList<>();
         for (Path file : sources(root)) {
-            if (!name(file.getParent()).matches("replay|level\\d")
+            if (!name(file.getParent()).equals("replay")
                     && LEVEL_TEST.matcher(code(file)).find()) {
                 names.add(name(file));
             }
