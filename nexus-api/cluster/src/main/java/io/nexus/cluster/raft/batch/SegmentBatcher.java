@@ -243,7 +243,11 @@ public final class SegmentBatcher {
     private void proposeIn(long round) {
         Optional<TimestampSource.Stamp> stamp = Optional.empty();
         try {
-            stamp = timestamps.stamp(segment, lastTimestampMillis);
+            // The entry that raises the segment's level does not advance the log's time. Today's rules then judge the
+            // whole wait for the upgrade at the next entry, and give the leases that time back.
+            stamp = log.mayHaveOutdatedRules()
+                    ? Optional.of(new TimestampSource.Stamp(lastTimestampMillis, null))
+                    : timestamps.stamp(segment, lastTimestampMillis);
         } finally {
             if (stamp.isEmpty()) { // also after a failed read, or the other segments would wait for this round
                 refuseQueue(SubmitRefusal.of(SubmitFailure.NOT_READY));
