@@ -158,7 +158,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: nexus, instance: n1, severity: warning}
             exp_annotations:
-              summary: Node n1 serves lookups but reaches no leader.
+              summary: Node n1 serves lookups but cannot write.
               runbook_url: docs/operations/runbook.md#nexusnodecannotwrite
 
   - name: NexusNoLeader

@@ -78,7 +78,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Node {{ $labels.instance }} serves lookups but reaches no leader.
+          summary: Node {{ $labels.instance }} serves lookups but cannot write.
           runbook_url: docs/operations/runbook.md#nexusnodecannotwrite
 
       - alert: NexusNoLeader

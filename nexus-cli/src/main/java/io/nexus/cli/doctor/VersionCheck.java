@@ -25,7 +25,7 @@ final class VersionCheck {
                     VERSIONS,
                     Phrases.outliers(builds),
                     "The nodes run different versions: " + Phrases.distribution(builds) + ".",
-                    "Finish the rolling upgrade, as in docs/operations/upgrade.md."));
+                    "Finish the upgrade, as in docs/operations/upgrade.md."));
         }
 
         List<NodeReport> members = survey.reporting().stream()

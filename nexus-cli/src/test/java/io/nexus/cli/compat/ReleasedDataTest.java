@@ -112,6 +112,8 @@ class ReleasedDataTest {
 
         assertThat(reply.status()).isEqualTo(503);
         assertThat(reply.body()).contains("UPGRADE_NOT_FINALIZED", "nexus upgrade finalize");
+        assertThat(caller.send("GET /writable").status()).isEqualTo(503);
+        assertThat(caller.require("GET /api/v1/alerts")).contains("UPGRADE_NOT_FINALIZED");
     }
 
     private void assertBackupHasTheReleasedLevel(Caller caller, Fixtures release) throws IOException {

@@ -292,6 +292,7 @@ final class AlertCommandsTest {
         NodeAlerts nodes = new NodeAlerts(new LoneNode("n1"), () -> warnings, () -> false);
         List<Alert> alerts = new ArrayList<>(nodes.alerts());
         alerts.add(nodes.down("n2"));
+        alerts.add(NodeAlerts.refusedWrites());
         alerts.add(NodeAlerts.brokenLink(
                 new BrokenLink(List.of(new BrokenLink.Failure("n1", "n2", BrokenLink.Port.PEER))), List.of()));
         alerts.add(QuorumAlerts.alert(1, List.of("-homes"), List.of("n2")));

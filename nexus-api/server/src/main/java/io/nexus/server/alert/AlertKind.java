@@ -5,6 +5,7 @@ import io.nexus.api.v1.Alert;
 /** The kinds of alerts, in the order in which alerts of one severity are listed. The names are part of the API. */
 enum AlertKind {
     SEGMENT_NO_QUORUM,
+    UPGRADE_NOT_FINALIZED,
     ADDRESS_COLLISION,
     /** Replaces a pool's {@link #ADDRESS_COLLISION} alerts for a caller that may not read allocations. */
     POOL_COLLISIONS,

@@ -6,6 +6,7 @@ import io.nexus.cluster.common.Warning;
 import io.nexus.cluster.membership.BrokenLink;
 import io.nexus.cluster.membership.ClusterView;
 import io.nexus.server.alert.AlertKind.Severity;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
 import java.util.ArrayList;
@@ -18,7 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the nodes that are down, the broken links, the stalled disks of all nodes, and this node's wrong clock and expiring certificates.
+ * Finds the nodes that are down, the broken links, the stalled disks of all nodes, an upgrade that stops all writes, and this node's wrong clock and expiring certificates.
  * Heartbeats report a peer's stalled disk.
  *
  * @param warnings this node's warnings
@@ -42,6 +43,9 @@ public record NodeAlerts(ClusterView cluster, Supplier<List<Warning>> warnings, 
                 alerts.add(clock(AlertKind.LOG_AHEAD, "is behind the log", warning));
             } else if (warning.kind() == Warning.Kind.CERTIFICATE_EXPIRY) {
                 alerts.add(certificate(name(warning.nodeId()), warning));
+            } else if (warning.kind() == Warning.Kind.UPGRADE_NOT_FINALIZED
+                    && cluster.plan().featureLevel() < FeatureLevel.LOWEST_SERVED) {
+                alerts.add(refusedWrites());
             }
         }
         members(ClusterView.State.DOWN)
@@ -82,6 +86,16 @@ public record NodeAlerts(ClusterView cluster, Supplier<List<Warning>> warnings, 
                         + ". Repair the network or the firewall between them. Until then, restart no node, because the others"
                         + " may not form a quorum without it.")
                 .addCommands(Remedy.nexus("doctor").text())
+                .build();
+    }
+
+    static Alert refusedWrites() {
+        return AlertKind.UPGRADE_NOT_FINALIZED
+                .alert(Severity.CRITICAL, "upgrade", "No subscriber can log in until the upgrade is finalized")
+                .setAdvice("This version accepts writes only from feature level " + FeatureLevel.LOWEST_SERVED
+                        + " on. Upgrade every node, then finalize. No node can be rolled back after that.")
+                .addCommands(Remedy.nexus("upgrade status").text())
+                .addCommands(Remedy.nexus("upgrade finalize").text())
                 .build();
     }
 

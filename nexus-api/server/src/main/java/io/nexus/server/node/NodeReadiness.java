@@ -11,6 +11,7 @@ import io.nexus.server.node.NodeCondition.Phase;
 import io.nexus.server.service.Readiness;
 import io.nexus.server.service.access.CredentialReplica.State;
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.FeatureLevel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -29,7 +30,8 @@ import java.util.stream.IntStream;
  * it.
  *
  * <p>A ready node is also <em>writable</em> while it is in contact with the leader of at least one replicated segment.
- * Requiring all of them would take every node out of service when a single segment loses its quorum.
+ * Requiring all of them would take every node out of service when a single segment loses its quorum. No node is writable below
+ * {@link FeatureLevel#LOWEST_SERVED}.
  *
  * <p>A writable node is also <em>connected</em> unless it has lost the leader of a segment and has a broken link to one of that
  * segment's voters. Without such a link, the segment is unavailable through the other nodes too.
@@ -115,7 +117,10 @@ final class NodeReadiness implements Readiness {
 
     @Override
     public List<String> writeObstacles() {
-        return withLostContact(reasons());
+        List<String> obstacles = withLostContact(reasons());
+        return obstacles.isEmpty() && cluster.plan().featureLevel() < FeatureLevel.LOWEST_SERVED
+                ? List.of("the upgrade is not finalized: run `nexus upgrade finalize`")
+                : obstacles;
     }
 
     @Override

@@ -217,6 +217,11 @@ public final class RaftSubsystem implements AutoCloseable {
         samples.register();
         groups.start();
         started = true;
+        if (featureLevel() < FeatureLevel.LOWEST_SERVED) {
+            LOG.atWarn()
+                    .addKeyValue("featureLevel", featureLevel())
+                    .log("This node refuses writes until every node is upgraded and `nexus upgrade finalize` has run");
+        }
         every(timeoutTimer, SWEEP_INTERVAL, () -> {
             pauseGuard.tick(System.nanoTime());
             router.sweep(System.nanoTime());

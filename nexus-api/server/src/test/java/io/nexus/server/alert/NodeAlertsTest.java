@@ -9,6 +9,8 @@ import io.nexus.cluster.membership.SteadyCluster;
 import io.nexus.server.local.LocalCluster;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class NodeAlertsTest {
     @Test
@@ -26,5 +28,15 @@ final class NodeAlertsTest {
                         "The disk of node n2 is stalled",
                         "A certificate in use at node n1 needs renewal");
         assertThat(new NodeAlerts(cluster, List::of, () -> false).alerts()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, 1", "5, 0"})
+    void upgradeThatIsNotFinalized_isAnAlertOnlyWhileWritesAreRefused(int level, int alerts) {
+        SteadyCluster cluster = new SteadyCluster("n1", LocalCluster.plan().withFeatureLevel(level));
+
+        assertThat(new NodeAlerts(cluster, () -> List.of(Kind.UPGRADE_NOT_FINALIZED.of("")), () -> false).alerts())
+                .hasSize(alerts)
+                .allMatch(alert -> alert.getSeverity().equals("CRITICAL"));
     }
 }

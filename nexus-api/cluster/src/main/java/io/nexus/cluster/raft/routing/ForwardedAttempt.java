@@ -15,6 +15,7 @@ import io.nexus.crdt.Token;
 import io.nexus.statemachine.codec.CommandCodec;
 import io.nexus.statemachine.codec.OutcomeCodec;
 import io.nexus.statemachine.command.Envelope;
+import io.nexus.statemachine.model.Reason;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -72,7 +73,8 @@ final class ForwardedAttempt implements CommandAttempt.Callback {
         }
         Problem inadmissible = router.admissionProblem(attempt.envelope().command(), attempt.encoded().length);
         if (inadmissible != null) {
-            LOG.atWarn()
+            // Until an upgrade is finalized, this happens to every write that an older node forwards.
+            (inadmissible.reason() == Reason.UPGRADE_NOT_FINALIZED ? LOG.atDebug() : LOG.atWarn())
                     .addKeyValue("segment", command.getSegment())
                     .addKeyValue("reason", inadmissible.reason())
                     .log("Refused a forwarded command");

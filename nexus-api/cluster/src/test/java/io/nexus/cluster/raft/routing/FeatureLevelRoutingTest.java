@@ -105,8 +105,8 @@ final class FeatureLevelRoutingTest {
                 .flatExtracting(proposal -> proposal.batch().commands())
                 .extracting(Envelope::command)
                 .containsExactly(raise, WRITE);
-        assertThat(log.proposals().get(0).batch().timestampMillis()).isZero();
-        assertThat(log.proposals().get(1).batch().timestampMillis()).isPositive();
+        assertThat(log.proposals().get(0).batch().stampMillis()).isZero();
+        assertThat(log.proposals().get(1).batch().stampMillis()).isPositive();
     }
 
     private void submit(Command command) {
