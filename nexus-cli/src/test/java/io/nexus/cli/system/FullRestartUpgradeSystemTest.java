@@ -134,6 +134,24 @@ class FullRestartUpgradeSystemTest {
         assertWritesSucceedAndNothingIsMissing(appliedOnFirstNode);
     }
 
+    /** These levels record no outage, and a leader's first look at a segment ignores leases that are less than five seconds overdue. */
+    @Tag("release")
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void leasesThatRanOutJustBeforeFinalizing_areKept(int level) throws IOException {
+        killUnderLoad(Release.atLevel(level));
+        current.start();
+        current.awaitReady(TIMEOUT, text -> {});
+
+        shortLeases.awaitDeadlines();
+        runFinalize();
+
+        try (NexusClient client = client(current.node("n1"))) {
+            shortLeases.assertKeptFor(EXPIRY_DELAY, client);
+            shortLeases.assertRenewable(client);
+        }
+    }
+
     private void killUnderLoad(Release from) throws IOException {
         release = from;
         int basePort = FreePorts.base();

@@ -38,6 +38,12 @@ final class ShortLeases {
         return leases.stream().collect(Collectors.toMap(Allocation::getSubscriberId, Allocation::getIp));
     }
 
+    void awaitDeadlines() {
+        await().atMost(LEASE_TIME.multipliedBy(2))
+                .until(() -> leases.stream()
+                        .allMatch(lease -> lease.getExpiresAt() < Instant.now().getEpochSecond()));
+    }
+
     /** Looks the leases up throughout the given time, and fails as soon as one is gone. */
     void assertKeptFor(Duration time, NexusClient client) {
         await().during(time)
