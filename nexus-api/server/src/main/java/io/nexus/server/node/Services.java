@@ -190,7 +190,7 @@ final class Services implements AutoCloseable {
         singleReplicaPools = new SingleReplicaPools(gate.cluster(), replication);
 
         lookups = new LookupService(gate.lookups(), self, base.meters());
-        bngs = new BngQueryService(freshness, clock, keyspaceThreads);
+        bngs = new BngQueryService(freshness, router::featureLevel, clock, keyspaceThreads);
         bngMonitor = new BngMonitor(bngs, base.pools(), base.meters(), gate::isOpen);
         allocations =
                 new AllocationService(groupReader, router, gate.lookups(), base.meters(), bngMonitor::silentLeases);

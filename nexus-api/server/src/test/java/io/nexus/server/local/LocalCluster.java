@@ -202,7 +202,7 @@ public final class LocalCluster implements AutoCloseable {
         latestContexts = contexts;
         ReplicaFreshness ages = new ReplicaFreshness(
                 store, new SteadyCluster(NODE, plan(), ageMillis::get), new Groups(), lookups, Map.of());
-        bngs = new BngQueryService(ages, () -> Instant.ofEpochMilli(clockMillis.get()), threads);
+        bngs = new BngQueryService(ages, router::featureLevel, () -> Instant.ofEpochMilli(clockMillis.get()), threads);
         InstantSource leaseClock = () -> Instant.ofEpochMilli(clockMillis.get());
         radiusCounters = new RadiusCounters(leaseClock, () -> TimeUnit.MILLISECONDS.toNanos(clockMillis.get()));
         radiusReports = new RadiusReportService(

@@ -137,7 +137,8 @@ final class SimulatedNode {
                 ages);
         gateways = new BngReleaseService(router, ages, InstantSource.system());
         sync = new SyncService(router, ages, allocations.reclaimConflicts(), clock);
-        listings = new ListingService(router, sync, new BngQueryService(ages, clock, Runnable::run));
+        listings =
+                new ListingService(router, sync, new BngQueryService(ages, router::featureLevel, clock, Runnable::run));
     }
 
     private CallContextFactory newContexts() {

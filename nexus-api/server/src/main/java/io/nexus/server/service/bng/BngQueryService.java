@@ -2,6 +2,7 @@ package io.nexus.server.service.bng;
 
 import static io.nexus.cluster.common.concurrent.Futures.guarded;
 
+import io.nexus.cluster.error.Problem;
 import io.nexus.server.service.Requests;
 import io.nexus.server.service.access.CallContext;
 import io.nexus.server.service.access.Scope;
@@ -11,9 +12,11 @@ import io.nexus.server.service.read.ReplicaFreshness;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.ExpiryGuardRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.SyncRow;
@@ -25,6 +28,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -40,12 +44,15 @@ public final class BngQueryService {
     private static final int MATCHES_MAX = 20;
 
     private final ReplicaFreshness replicas;
+    private final IntSupplier featureLevel;
     private final InstantSource clock;
     private final Executor executor;
 
     /** @param clock the lease clock */
-    public BngQueryService(ReplicaFreshness replicas, InstantSource clock, Executor executor) {
+    public BngQueryService(
+            ReplicaFreshness replicas, IntSupplier featureLevel, InstantSource clock, Executor executor) {
         this.replicas = replicas;
+        this.featureLevel = featureLevel;
         this.clock = clock;
         this.executor = executor;
     }
@@ -89,6 +96,13 @@ public final class BngQueryService {
 
     private Listing listing(
             String nameOrAddress, int limit, Map<Integer, ReadPosition> positions, CallContext context) {
+        if (featureLevel.getAsInt() < FeatureLevel.LEVEL_2) {
+            // The data of those levels has no rows for BNGs yet, so the list would wrongly be empty.
+            throw Problem.of(
+                            Reason.UPGRADE_NOT_FINALIZED,
+                            "The list of BNGs is available after `nexus upgrade finalize`.")
+                    .exception();
+        }
         boolean isSearch = !nameOrAddress.isEmpty();
         List<PoolEntry> pools = context.directory().all();
         List<BngStatus> matches = BngSurvey.matching(

@@ -84,10 +84,11 @@ final class RadiusUnfinalizedUpgradeHttpTest extends RadiusHttpTestBase {
     }
 
     @Test
-    void explanationAndReport_readTheOldLeases() {
+    void explanation_readsTheOldLeases_butBngsAreNotListedAsAbsent() {
         assertThat(http.get("/api/v1/explain?ip=10.0.0.2").body()).contains("ann");
         assertThat(http.get("/api/v1/explain?ip=10.0.0.3").body()).contains("bob");
-        assertThat(http.get("/api/v1/radius/report").status()).isEqualTo(200);
+        assertUnavailable(http.get("/api/v1/bngs"));
+        assertUnavailable(http.get("/api/v1/radius/report"));
     }
 
     @Test

@@ -53,8 +53,11 @@ final class BngStatusTest {
                     : method.invoke(cluster.directory, args));
     private final CallContextFactory contexts =
             CallContextFactories.of(directory, LocalCluster.deadline().resolver(), new CommandIds());
-    private final BngQueryService service =
-            new BngQueryService(cluster.catalogue.replicaFreshness(), () -> Instant.ofEpochMilli(now()), Runnable::run);
+    private final BngQueryService service = new BngQueryService(
+            cluster.catalogue.replicaFreshness(),
+            cluster.router::featureLevel,
+            () -> Instant.ofEpochMilli(now()),
+            Runnable::run);
     private final BngMonitor monitor = new BngMonitor(service, directory, meters, () -> true);
     private final Logger logger = (Logger) LoggerFactory.getLogger(BngMonitor.class);
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
