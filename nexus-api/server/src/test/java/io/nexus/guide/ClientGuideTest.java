@@ -19,7 +19,7 @@ final class ClientGuideTest {
 
     @Test
     void sample_isTheOneThatCompiles() throws IOException {
-        String code = Files.readString(Path.of("src/test/java/io/nexus/guide/GuideSample.java"));
+        String code = Files.readString(Path.of("../src/test/java/io/nexus/guide/GuideSample.java"));
         String sample = code.substring(
                         code.indexOf("// sample begins\n") + "// sample begins\n".length(),
                         code.indexOf("    // sample ends"))

@@ -216,6 +216,6 @@ final class SyncHandlerTest {
 
     private Outcome.Synchronized callWithoutPools(SyncCommand.Page page) {
         return (Outcome.Synchronized) segment.apply(
-                new SyncCommand.Call(bng.gateway(), 0, bng.process(), List.of(), page, FeatureLevel.HIGHEST));
+                new SyncCommand.Call(bng.gateway(), 0, bng.process(), List.of(), page, FeatureLevel.LEVEL_5));
     }
 }

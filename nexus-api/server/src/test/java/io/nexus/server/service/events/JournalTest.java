@@ -302,11 +302,12 @@ final class JournalTest {
     void nodesThatCannotAnswer_areNamed() throws IOException {
         observe();
         world.states.put("n3", ClusterView.State.SUSPECT);
-        Server oldVersion = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+        Server withoutJournal = NettyServerBuilder.forAddress(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .build()
                 .start();
         ManagedChannel channel = NettyChannelBuilder.forAddress(
-                        oldVersion.getListenSockets().get(0))
+                        withoutJournal.getListenSockets().get(0))
                 .usePlaintext()
                 .build();
         RefusalTable refusals = new RefusalTable(new RefusalQueue(), local.directory, catalogue, clock);
@@ -319,10 +320,11 @@ final class JournalTest {
             assertThat(response.getEventsList()).hasSize(1);
             assertThat(response.getMissingNodesList())
                     .map(node -> node.getName() + ": " + node.getFailure())
-                    .containsExactly("n2: its version records none", "n3: not reachable");
+                    .containsExactly(
+                            "n2: Method not found: nexus.peer.v1.JournalService/ReadJournal", "n3: not reachable");
         } finally {
             channel.shutdownNow();
-            oldVersion.shutdownNow();
+            withoutJournal.shutdownNow();
         }
     }
 
