@@ -18,7 +18,7 @@ class FormatNumbersTest {
     @CsvSource({
         "cluster.membership.identity.ImmutableSettings, FORMAT_VERSION, 2",
         "cluster.membership.identity.StoredIdentity, FORMAT, 1",
-        "api.watch.WatchToken, VERSION, 1",
+        "server.watch.WatchToken, VERSION, 1",
         "cli.backup.Manifest, FORMAT, 2",
         "statemachine.codec.BatchCodec, VERSION, 2",
         "statemachine.codec.CommandCodec, VERSION, 2",
@@ -44,5 +44,6 @@ class FormatNumbersTest {
         assertThat(FeatureLevel.formatVersion(FeatureLevel.LEVEL_2)).isEqualTo(4);
         assertThat(FeatureLevel.formatVersion(FeatureLevel.LEVEL_3)).isEqualTo(5);
         assertThat(FeatureLevel.formatVersion(FeatureLevel.LEVEL_4)).isEqualTo(6);
+        assertThat(FeatureLevel.formatVersion(FeatureLevel.LEVEL_5)).isEqualTo(7);
     }
 }

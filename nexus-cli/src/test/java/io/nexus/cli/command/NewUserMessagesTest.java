@@ -137,13 +137,12 @@ final class NewUserMessagesTest {
     }
 
     @Test
-    void everyOptionThatNamesABng_isCalledBngFirst() {
+    void noOptionCallsABngAGateway() {
         assertThat(withSubcommands(NexusCommand.commandLine())
                         .flatMap(command -> command.getCommandSpec().options().stream())
                         .filter(option -> option.longestName().contains("gateway"))
                         .filter(option -> !option.paramLabel().equals("ADDRESS")))
-                .isNotEmpty()
-                .allSatisfy(option -> assertThat(option.names()[0]).endsWith("-bng"));
+                .isEmpty();
         assertThat(run(ExitCode.USAGE, "block bind 10.0.0.0/28 --pool homes")).contains("'--bng=BNG'");
     }
 
