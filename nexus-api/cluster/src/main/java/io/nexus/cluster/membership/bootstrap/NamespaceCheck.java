@@ -8,7 +8,6 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.nexus.api.v1.ClusterServiceGrpc;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
@@ -54,12 +53,11 @@ public final class NamespaceCheck implements ServerInterceptor {
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         String method = call.getMethodDescriptor().getFullMethodName();
-        Optional<String> refusal =
-                method.equals(ClusterServiceGrpc.getJoinMethod().getFullMethodName())
-                        ? refusal(
-                                "a join from " + call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
-                                Objects.requireNonNullElse(headers.get(HEADER), ""))
-                        : Optional.empty();
+        String theirs = headers.get(HEADER); // Join is a public call, whose message has no namespace
+        Optional<String> refusal = theirs != null
+                        && method.equals(ClusterServiceGrpc.getJoinMethod().getFullMethodName())
+                ? refusal("a join from " + call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), theirs)
+                : Optional.empty();
         if (refusal.isEmpty()) {
             return next.startCall(call, headers);
         }
