@@ -82,8 +82,8 @@ final class RadiusUnfinalizedUpgradeHttpTest extends RadiusHttpTestBase {
     void explanation_readsTheOldLeases_butBngsAreNotListedAsAbsent() {
         assertThat(http.get("/api/v1/explain?ip=10.0.0.2").body()).contains("ann");
         assertThat(http.get("/api/v1/explain?ip=10.0.0.3").body()).contains("bob");
-        assertUnavailable(http.get("/api/v1/bngs"));
-        assertUnavailable(http.get("/api/v1/radius/report"));
+        assertUnavailable(http.get("/api/v1/bngs", "Accept", "application/json"));
+        assertUnavailable(http.get("/api/v1/radius/report", "Accept", "application/json"));
     }
 
     @Test
