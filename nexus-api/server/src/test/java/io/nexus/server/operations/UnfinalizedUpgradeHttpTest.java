@@ -39,9 +39,10 @@ final class UnfinalizedUpgradeHttpTest {
             assertThat(write.status()).isEqualTo(503);
             assertThat(write.text("reason")).isEqualTo("UPGRADE_NOT_FINALIZED");
         }
-        for (String path : List.of(ANN, "/api/v1/pools/p", "/api/v1/bngs", "/api/v1/alerts")) {
+        for (String path : List.of(ANN, "/api/v1/pools/p", "/api/v1/alerts")) {
             assertThat(http.get(path).status()).as(path).isEqualTo(200);
         }
+        assertThat(http.get("/api/v1/bngs").status()).isEqualTo(level < FeatureLevel.LEVEL_2 ? 503 : 200);
     }
 
     @Test
