@@ -66,6 +66,20 @@ class FeedNetworkTest {
     }
 
     @Test
+    void firstSubscription_betweenACommitAndItsPublication_costsOneFullTransfer() {
+        FeedNode owner = lab.member("owner");
+        FeedNode follower = lab.follower("follower");
+        Step unpublished = owner.applyQuietly(1, "first");
+        follower.follow();
+        await("a full transfer", () -> !follower.installs.isEmpty());
+        owner.hub.onStep(unpublished);
+        write(owner, 20);
+        awaitLevel(follower, owner);
+        assertThat(follower.installs).hasSize(1);
+        assertThat(follower.counter(DIVERGENCE)).isZero();
+    }
+
+    @Test
     void ownerGone_followerGoesOnAtAnotherMember() {
         FeedNode owner = lab.member("owner");
         FeedNode second = lab.member("second");

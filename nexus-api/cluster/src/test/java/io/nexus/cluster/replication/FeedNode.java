@@ -101,9 +101,21 @@ public final class FeedNode {
 
     /** One log entry at a member: the row gets this value; null deletes it. */
     public Step apply(int row, @Nullable String value) {
+        openWindow();
         Step step = applyQuietly(row, value);
         hub.onStep(step);
         return step;
+    }
+
+    /**
+     * The hub opens its window at the store's position when it is first read. A read between a commit and {@code onStep}
+     * would open it after that change set, and the follower would get a full transfer that the test does not expect.
+     */
+    private void openWindow() {
+        if (segment().position() == null) {
+            segment().commit(FeedLab.GENESIS, List.of());
+        }
+        hub.read(Cursor.at(FeedLab.GENESIS), 0);
     }
 
     /** Like an entry that was applied before the node started: no longer in the window. */
@@ -161,6 +173,7 @@ public final class FeedNode {
 
     /** A member hears of what the owner decided. */
     public void replicate(Step step) {
+        openWindow();
         segment().commitStep(step);
         hub.onStep(step);
     }
