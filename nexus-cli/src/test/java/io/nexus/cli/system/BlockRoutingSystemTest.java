@@ -98,7 +98,7 @@ class BlockRoutingSystemTest {
 
         NodeProcess node = nodes.cluster().nodes().get(0);
         String key = nodes.operator()
-                .succeed("key", "create", "routes", "--role", "bng")
+                .createKey("routes", "--role", "bng")
                 .lines()
                 .filter(line -> line.matches("\\S+"))
                 .findFirst()

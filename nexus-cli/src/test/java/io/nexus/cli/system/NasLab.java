@@ -198,6 +198,10 @@ final class NasLab implements AutoCloseable {
         return Operator.inThisJvm(operatorEnvironment).succeed(words);
     }
 
+    String createKey(String... arguments) {
+        return Operator.inThisJvm(operatorEnvironment).createKey(arguments);
+    }
+
     /** Destroys all nodes with their data, and restores a backup into new ones before they get the virtual address. */
     void loseClusterAndRestore(Path backup) throws IOException {
         for (LabNode node : lab.nodes()) {

@@ -73,7 +73,7 @@ class RealDhcpSystemTest {
         operator.succeed("pool", "create", "homes", "--cidr", "100.64.0.0/26", "--ttl", "20");
         DhcpBng.install(
                 dir,
-                operator.succeed("key", "create", "bngs", "--role", "bng")
+                operator.createKey("bngs", "--role", "bng")
                         .lines()
                         .filter(line -> line.matches("\\S+"))
                         .findFirst()

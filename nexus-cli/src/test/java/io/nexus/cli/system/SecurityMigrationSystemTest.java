@@ -150,7 +150,7 @@ class SecurityMigrationSystemTest {
     }
 
     private static String createKey(Operator admin, String name, String role) throws IOException {
-        String output = admin.succeed("key", "create", name, "--role", role, "-o", "json");
+        String output = admin.createKey(name, "--role", role, "-o", "json");
         return new ObjectMapper().readTree(output).required("key").asText();
     }
 

@@ -88,7 +88,7 @@ final class TableTimerSystemTest {
     }
 
     private void installTimer() throws IOException {
-        String created = lab.run("key", "create", "table-timer", "--role", "listing", "-o", "json");
+        String created = lab.createKey("table-timer", "--role", "listing", "-o", "json");
         String key = new ObjectMapper()
                 .readTree(created.substring(created.indexOf('{')))
                 .findValue("key")

@@ -178,7 +178,7 @@ class UpgradeSystemTest {
         succeed("n1", "group", "create", "both", "a", "b");
         startSyncingBng(oldCli);
         succeed("n1", "pool", "create", "ppp", "--range", "10.3.0.10-10.3.99.9");
-        String key = createKey(oldCli, "key", "create", "radius", "--role", "bng");
+        String key = createKey(oldCli, "radius", "--role", "bng");
         radiusLoads.add(new RadiusLoad(
                 "https",
                 new HttpsRadiusTransport(
@@ -199,8 +199,7 @@ class UpgradeSystemTest {
     private void startSyncingBng(Operator oldCli) {
         String pool = SyncingBng.POOL;
         succeed("n1", "pool", "create", pool, "--cidr", "10.5.0.0/24", "--policy=lowest", "--hold=0", "--ttl=3600");
-        String key =
-                createKey(oldCli, "key", "create", "sync", "--role=bng", "--pool=" + pool, "--bng=" + SyncingBng.ID);
+        String key = createKey(oldCli, "sync", "--role=bng", "--pool=" + pool, "--bng=" + SyncingBng.ID);
         syncing = new SyncingBng(
                 current.servers(),
                 ClientSecurity.tls(security.caFile()).withApiKey(key),
@@ -208,8 +207,8 @@ class UpgradeSystemTest {
     }
 
     /** Returns the key once every node knows it. */
-    private String createKey(Operator oldCli, String... command) {
-        String key = oldCli.succeed(command)
+    private String createKey(Operator oldCli, String... arguments) {
+        String key = oldCli.createKey(arguments)
                 .lines()
                 .filter(line -> line.startsWith("nxk_"))
                 .findFirst()

@@ -87,6 +87,20 @@ public record Operator(List<String> launcher, Map<String, String> environment) {
         return token.group(1);
     }
 
+    /**
+     * Runs {@code nexus key create} once and returns its output. A second run would generate another key, which the cluster
+     * refuses if the first run has committed. The command therefore gets a long timeout for its own retries, which keep the key.
+     */
+    public String createKey(String... arguments) {
+        List<String> words = new ArrayList<>(List.of("key", "create", "--timeout=120"));
+        words.addAll(List.of(arguments));
+        Typed typed = type(words.toArray(String[]::new));
+        assertThat(typed.exit())
+                .as("nexus %s: %s", String.join(" ", words), typed.text())
+                .isZero();
+        return typed.text();
+    }
+
     /** Repeats what was out of time or found nobody to serve it, as its message says; fails if the command does. */
     public String succeed(String... words) {
         Typed typed = type(words);

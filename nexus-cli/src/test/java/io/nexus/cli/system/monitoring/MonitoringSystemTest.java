@@ -115,7 +115,7 @@ final class MonitoringSystemTest {
                 List.of(launcher.toString()),
                 Map.of("NEXUS_PROFILE", security.profileFile().toString()));
         String key = new ObjectMapper()
-                .readTree(admin.succeed("key", "create", "prometheus", "--role", "monitor", "-o", "json"))
+                .readTree(admin.createKey("prometheus", "--role", "monitor", "-o", "json"))
                 .required("key")
                 .asText();
         Path config = installConfiguration(key);
