@@ -252,6 +252,7 @@ public final class CommandCodec {
                     ExpiryCommandCodec.SET_LIMITS_3,
                     ExpiryCommandCodec.SET_LIMITS_4,
                     ExpiryCommandCodec.SET_LIMITS_5,
+                    ExpiryCommandCodec.SET_LIMITS_6,
                     ExpiryCommandCodec.RELAY_HEARTBEAT_3,
                     ExpiryCommandCodec.RELEASE_SUSPECTS,
                     ExpiryCommandCodec.SET_CLOCK_OFFSET,

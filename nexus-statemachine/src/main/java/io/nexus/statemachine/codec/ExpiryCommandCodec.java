@@ -22,6 +22,7 @@ final class ExpiryCommandCodec {
     static final int SET_LIMITS_4 = 150;
     static final int SKIP_TIME = 164;
     static final int SET_LIMITS_5 = 165;
+    static final int SET_LIMITS_6 = 180;
 
     private ExpiryCommandCodec() {}
 
@@ -31,11 +32,15 @@ final class ExpiryCommandCodec {
                 case FeatureLevel.LEVEL_2 -> SET_LIMITS;
                 case FeatureLevel.LEVEL_3 -> SET_LIMITS_3;
                 case FeatureLevel.LEVEL_4 -> SET_LIMITS_4;
-                default -> SET_LIMITS_5;
+                case FeatureLevel.LEVEL_5 -> SET_LIMITS_5;
+                default -> SET_LIMITS_6;
             };
             writer.u8(type).vint(set.limits().silenceMillis()).vint(set.limits().graceMillis());
             if (type != SET_LIMITS) {
                 writer.bool(set.limits().isSuspended());
+            }
+            if (type == SET_LIMITS_6) {
+                writer.bool(set.limits().isSilenceConfigured());
             }
         } else if (command instanceof ExpiryCommand.ReleaseSuspects release) {
             writer.u8(RELEASE_SUSPECTS).vint31(release.instance()).bool(release.onlyOutside());
@@ -72,6 +77,9 @@ final class ExpiryCommandCodec {
                 new SetLimits(new ExpiryLimits(reader.vint(), reader.vint(), FeatureLevel.LEVEL_4, reader.bool()));
             case SET_LIMITS_5 ->
                 new SetLimits(new ExpiryLimits(reader.vint(), reader.vint(), FeatureLevel.LEVEL_5, reader.bool()));
+            case SET_LIMITS_6 ->
+                new SetLimits(new ExpiryLimits(
+                        reader.vint(), reader.vint(), FeatureLevel.LEVEL_6, reader.bool(), reader.bool()));
             case RELEASE_SUSPECTS -> new ExpiryCommand.ReleaseSuspects(reader.vint31(), reader.bool());
             case SET_CLOCK_OFFSET -> new ExpiryCommand.SetClockOffset(reader.svint(), reader.vint());
             case SKIP_TIME -> new ExpiryCommand.SkipTime(reader.vint());

@@ -7,10 +7,13 @@ import java.time.Duration;
  *
  * @param silenceMillis how long after its deadline a RADIUS session is kept while its BNG is silent
  * @param graceMillis how long after an outage a lease is kept that ran out during the outage
- * @param featureLevel selects the rules of expiry: 2 to 5
+ * @param featureLevel selects the rules of expiry: 2 to 6
  * @param isSuspended silence ends no session, because a node that is out of touch may be acknowledging its reports
+ * @param isSilenceConfigured the operator has set {@code silent_bng_max}, and so wants a silent BNG to lose its leases. Only feature
+ *     level 6 stores this.
  */
-public record ExpiryLimits(long silenceMillis, long graceMillis, int featureLevel, boolean isSuspended) {
+public record ExpiryLimits(
+        long silenceMillis, long graceMillis, int featureLevel, boolean isSuspended, boolean isSilenceConfigured) {
     public static final long MILLIS_MAX = Duration.ofDays(365).toMillis();
     public static final ExpiryLimits DEFAULT = new ExpiryLimits(
             Duration.ofDays(7).toMillis(), Duration.ofMinutes(5).toMillis());
@@ -19,10 +22,14 @@ public record ExpiryLimits(long silenceMillis, long graceMillis, int featureLeve
      * The last level that changed the rules of a segment. Each level up to it has its own type byte for {@code SetLimits}, and
      * its own version of the expiry guard row.
      */
-    private static final int NEWEST_LEVEL = FeatureLevel.LEVEL_5;
+    private static final int NEWEST_LEVEL = FeatureLevel.LEVEL_6;
 
     public ExpiryLimits(long silenceMillis, long graceMillis) {
         this(silenceMillis, graceMillis, FeatureLevel.LEVEL_2, false);
+    }
+
+    public ExpiryLimits(long silenceMillis, long graceMillis, int featureLevel, boolean isSuspended) {
+        this(silenceMillis, graceMillis, featureLevel, isSuspended, false);
     }
 
     public ExpiryLimits {
@@ -41,6 +48,16 @@ public record ExpiryLimits(long silenceMillis, long graceMillis, int featureLeve
     public ExpiryLimits at(int level, boolean suspends) {
         return level < FeatureLevel.LEVEL_3
                 ? this
-                : new ExpiryLimits(silenceMillis, graceMillis, Math.min(level, NEWEST_LEVEL), suspends);
+                : new ExpiryLimits(
+                        silenceMillis,
+                        graceMillis,
+                        Math.min(level, NEWEST_LEVEL),
+                        suspends,
+                        isSilenceConfigured && level >= FeatureLevel.LEVEL_6);
+    }
+
+    /** True if a BNG keeps its leases for as long as it is silent, because its silence says nothing about its sessions. */
+    public boolean keepsSilentBngs() {
+        return featureLevel >= FeatureLevel.LEVEL_6 && !isSilenceConfigured;
     }
 }

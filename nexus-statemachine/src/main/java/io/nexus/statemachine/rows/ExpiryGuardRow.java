@@ -12,6 +12,7 @@ import io.nexus.statemachine.model.FeatureLevel;
  * <pre>
  * | version | silence limit | grace | outage began | outage ended | grace ends |          vints, in ms
  * the version is the feature level minus 1; from version 2 on, it adds | is suspended: bool | resumed at | unheard since |
+ * version 5 has | is silence configured: bool | before those
  * </pre>
  *
  * @param outageBeganMillis the last log entry before the segment's latest outage; earlier if that has inherited a longer one's length
@@ -29,7 +30,7 @@ public record ExpiryGuardRow(
         long resumedMillis,
         long unheardSinceMillis) {
     private static final int VERSION = 1;
-    private static final int VERSION_LEVEL_5 = 4;
+    private static final int VERSION_LEVEL_6 = 5;
 
     public ExpiryGuardRow(ExpiryLimits limits) {
         this(limits, 0, 0, 0, 0, 0);
@@ -75,6 +76,9 @@ public record ExpiryGuardRow(
                 .vint(outageBeganMillis)
                 .vint(outageEndedMillis)
                 .vint(graceEndsMillis);
+        if (limits.featureLevel() >= FeatureLevel.LEVEL_6) {
+            out.bool(limits.isSilenceConfigured());
+        }
         return (isLevel2
                         ? out
                         : out.bool(limits.isSuspended()).vint(resumedMillis).vint(unheardSinceMillis))
@@ -85,13 +89,16 @@ public record ExpiryGuardRow(
     public static ExpiryGuardRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();
-        if (version < VERSION || version > VERSION_LEVEL_5) {
+        if (version < VERSION || version > VERSION_LEVEL_6) {
             throw in.malformed("expiry guard row has unknown version " + version);
         }
-        ExpiryLimits limits = new ExpiryLimits(in.vint(), in.vint());
+        long silence = in.vint();
+        long grace = in.vint();
         long began = in.vint();
         long ended = in.vint();
         long graceEnds = in.vint();
+        ExpiryLimits limits =
+                new ExpiryLimits(silence, grace, FeatureLevel.LEVEL_2, false, version == VERSION_LEVEL_6 && in.bool());
         ExpiryGuardRow row = version == VERSION
                 ? new ExpiryGuardRow(limits, began, ended, graceEnds, 0, 0)
                 : new ExpiryGuardRow(limits.at(version + 1, in.bool()), began, ended, graceEnds, in.vint(), in.vint());

@@ -3,6 +3,7 @@ package io.nexus.server.config;
 import io.nexus.cluster.membership.PeerAddresses;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.ExpiryLimits;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Parsed;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -280,7 +282,12 @@ public final class ConfigLoader {
                 new SecuritySection(values).config(),
                 new ExpiryLimits(
                         this.<Duration>get(ConfigKey.SILENT_BNG_MAX).toMillis(),
-                        this.<Duration>get(ConfigKey.OUTAGE_GRACE).toMillis()),
+                        this.<Duration>get(ConfigKey.OUTAGE_GRACE).toMillis(),
+                        FeatureLevel.LEVEL_2,
+                        false,
+                        !Objects.requireNonNull(settings.get(ConfigKey.SILENT_BNG_MAX))
+                                .source()
+                                .equals(DEFAULT_SOURCE)),
                 radius());
     }
 

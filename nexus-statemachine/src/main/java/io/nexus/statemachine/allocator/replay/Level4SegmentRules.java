@@ -1,10 +1,9 @@
 package io.nexus.statemachine.allocator.replay;
 
 import io.nexus.statemachine.allocator.session.LostMoveMatcher;
-import io.nexus.statemachine.allocator.session.SegmentRules;
 
 /** What a segment at feature level 4 does differently. */
-class Level4SegmentRules extends SegmentRules {
+class Level4SegmentRules extends Level5SegmentRules {
     private static final LostMoveMatcher LOST_MOVES = new Level4LostMoveMatcher();
 
     @Override

@@ -23,6 +23,7 @@ public final class RulesByLevel {
     private static final SegmentRules LEVEL_2 = new Level2SegmentRules();
     private static final SegmentRules LEVEL_3 = new Level3SegmentRules();
     private static final SegmentRules LEVEL_4 = new Level4SegmentRules();
+    private static final SegmentRules LEVEL_5 = new Level5SegmentRules();
     private static final SegmentRules NEWEST = new SegmentRules();
 
     private RulesByLevel() {}
@@ -34,6 +35,7 @@ public final class RulesByLevel {
             case FeatureLevel.LEVEL_2 -> LEVEL_2;
             case FeatureLevel.LEVEL_3 -> LEVEL_3;
             case FeatureLevel.LEVEL_4 -> LEVEL_4;
+            case FeatureLevel.LEVEL_5 -> LEVEL_5;
             default -> NEWEST;
         };
     }

@@ -9,6 +9,11 @@ import io.nexus.statemachine.rows.AllocationRow;
 public class SegmentRules {
     private static final LostMoveMatcher LOST_MOVES = new LostMoveMatcher();
 
+    /** An address whose session may still be running goes to no other user name, even if the pool has no other address. */
+    public boolean withholdsWithoutProof() {
+        return true;
+    }
+
     /**
      * The segment does not believe a single session table. It asks twice before it frees an address, tells apart the scopes
      * that call under one gateway id, records the sessions that it cannot place, and asks only a few BNGs at a time.

@@ -1,0 +1,11 @@
+package io.nexus.statemachine.allocator.replay;
+
+import io.nexus.statemachine.allocator.session.SegmentRules;
+
+/** What a segment at feature level 5 does differently. */
+class Level5SegmentRules extends SegmentRules {
+    @Override
+    public boolean withholdsWithoutProof() {
+        return false;
+    }
+}
