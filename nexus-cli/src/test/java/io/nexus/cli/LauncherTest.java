@@ -51,6 +51,13 @@ final class LauncherTest {
     }
 
     @Test
+    void aNodeRunsWithAPrivateUmask() throws IOException {
+        executable("bin/java", "umask");
+        assertThat(run("serve")).containsExactly("0077");
+        assertThat(run("join")).containsExactly("0077");
+    }
+
+    @Test
     void theSubcommandMayComeFromAnArgumentFile() throws IOException {
         String serve = "@" + write("serve args", "# not import\r\n\"serve\"\r\n--config x\r\n");
         assertThat(run(serve)).contains(NODE_OPTION).endsWith(serve);

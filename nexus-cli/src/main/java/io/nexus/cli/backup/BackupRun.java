@@ -15,6 +15,7 @@ import io.nexus.crdt.Position;
 import io.nexus.crdt.PositionCodec;
 import io.nexus.crdt.RowChange;
 import io.nexus.crdt.RowCodec;
+import io.nexus.statemachine.files.PrivateFiles;
 import io.nexus.statemachine.model.FeatureLevel;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -22,7 +23,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -96,9 +96,7 @@ public final class BackupRun {
         maxAge.require(ages);
         Path stagingDir = target.resolveSibling(target.getFileName() + PARTIAL_SUFFIX);
         delete(stagingDir);
-        Files.createDirectories(Objects.requireNonNull(stagingDir.getParent()));
-        Files.createDirectory(
-                stagingDir, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        PrivateFiles.createDirectories(stagingDir);
         long expected = cluster.getPositionsList().stream()
                 .mapToLong(
                         position -> PositionCodec.decode(position.toByteArray()).live())
@@ -121,7 +119,7 @@ public final class BackupRun {
                 parts,
                 backUpRecords(cluster, stagingDir, counter),
                 level == FeatureLevel.BASE ? null : level);
-        Files.write(stagingDir.resolve(Manifest.NAME), manifest.encode());
+        PrivateFiles.write(stagingDir.resolve(Manifest.NAME), manifest.encode());
         publish(stagingDir);
         progress.update(counter.expected, counter.expected, Plurals.count(counter.rows, "row"));
         return manifest;

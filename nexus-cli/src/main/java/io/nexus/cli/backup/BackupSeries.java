@@ -1,11 +1,11 @@
 package io.nexus.cli.backup;
 
+import io.nexus.statemachine.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -52,9 +52,8 @@ public final class BackupSeries {
      * @throws BackupException if another process is adding one, or the new backup is corrupt
      */
     public Path add(Instant now, Writer writer) throws IOException {
-        Files.createDirectories(directory);
-        try (FileChannel lock =
-                FileChannel.open(directory.resolve(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        PrivateFiles.createDirectories(directory);
+        try (FileChannel lock = PrivateFiles.open(directory.resolve(".lock"))) {
             if (lock.tryLock() == null) {
                 throw new BackupException("Another backup into " + directory + " is running.");
             }

@@ -2,7 +2,9 @@ package io.nexus.cli.backup;
 
 import io.nexus.api.v1.RestoreConflict;
 import io.nexus.server.mapping.CsvLine;
+import io.nexus.statemachine.files.PrivateFiles;
 import java.io.IOException;
+import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -28,14 +30,14 @@ public final class ConflictFile implements Consumer<RestoreConflict>, AutoClosea
     /** Opens the file for appending, because the conflicts of earlier runs are not reported again. */
     public ConflictFile(Path path) throws IOException {
         this.path = path;
-        this.out = Files.newBufferedWriter(
-                path, StandardCharsets.UTF_8, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        this.out = new OutputStreamWriter(
+                PrivateFiles.newOutputStream(path, StandardOpenOption.APPEND), StandardCharsets.UTF_8);
     }
 
     @Override
     public void accept(RestoreConflict conflict) {
         try {
-            if (Files.size(path) == 0) {
+            if (count == 0 && Files.size(path) == 0) {
                 out.write("what,subscriber_id,why\n");
             }
             out.write(CsvLine.of(List.of(conflict.getWhat(), conflict.getSubscriberId(), conflict.getWhy())) + "\n");
@@ -67,7 +69,7 @@ public final class ConflictFile implements Consumer<RestoreConflict>, AutoClosea
     @Override
     public void close() throws IOException {
         out.close();
-        if (Files.size(path) == 0) {
+        if (!PrivateFiles.isStream(path) && Files.size(path) == 0) {
             Files.delete(path);
         }
     }

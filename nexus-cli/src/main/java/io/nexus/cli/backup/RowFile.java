@@ -3,6 +3,7 @@ package io.nexus.cli.backup;
 import io.nexus.crdt.CorruptBytesException;
 import io.nexus.crdt.RowChange;
 import io.nexus.crdt.RowCodec;
+import io.nexus.statemachine.files.PrivateFiles;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -11,11 +12,8 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -24,7 +22,6 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Queue;
-import java.util.Set;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
@@ -64,10 +61,7 @@ final class RowFile {
         private long rows;
 
         Writer(Path path) throws IOException {
-            OutputStream file = Channels.newOutputStream(Files.newByteChannel(
-                    path,
-                    Set.of(StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE),
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))));
+            OutputStream file = PrivateFiles.newOutputStream(path);
             out = new DataOutputStream(new GZIPOutputStream(new BufferedOutputStream(file)));
         }
 

@@ -3,8 +3,10 @@ package io.nexus.cli.local;
 import io.nexus.api.client.ClientSecurity;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.statemachine.files.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -144,7 +146,7 @@ public final class NodeProcess {
                     ExitCode.REFUSED, "Node " + name + " is already running as process " + pid().orElseThrow() + ".");
         }
         try {
-            Files.createDirectories(dir);
+            PrivateFiles.createDirectories(dir);
             List<String> serve = new ArrayList<>(command);
             serve.add("serve");
             ProcessBuilder builder = new ProcessBuilder(serve);
@@ -159,12 +161,13 @@ public final class NodeProcess {
             builder.environment().putAll(environment);
             builder.directory(dir.toFile());
             builder.redirectErrorStream(true);
-            builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
+            builder.redirectOutput(
+                    ProcessBuilder.Redirect.appendTo(PrivateFiles.create(log()).toFile()));
             builder.redirectInput(
                     ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
             Process process = builder.start();
             started = process;
-            Files.writeString(pidFile(), Long.toString(process.pid()));
+            PrivateFiles.write(pidFile(), Long.toString(process.pid()).getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot start node " + name, e);
         }

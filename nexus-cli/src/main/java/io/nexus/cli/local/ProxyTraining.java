@@ -4,6 +4,7 @@ import io.nexus.cluster.common.concurrent.Threads;
 import io.nexus.server.radius.transport.codec.Attribute;
 import io.nexus.server.radius.transport.codec.PacketSigner;
 import io.nexus.server.radius.transport.codec.RadiusMessage;
+import io.nexus.statemachine.files.PrivateFiles;
 import io.nexus.statemachine.model.Macs;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -13,7 +14,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -56,8 +56,7 @@ final class ProxyTraining implements AutoCloseable {
 
     /** Writes the clients file and its secret to {@code dir}. */
     ProxyTraining(Path dir, int nodes) throws IOException {
-        Path secretFile = Files.writeString(dir.resolve("bng.secret"), secret);
-        Files.setPosixFilePermissions(secretFile, PosixFilePermissions.fromString("rw-------"));
+        PrivateFiles.write(dir.resolve("bng.secret"), secret.getBytes(StandardCharsets.UTF_8));
         clientsFile = Files.writeString(dir.resolve("radius.yaml"), """
                 - name: training
                   networks: [127.0.0.1/32]

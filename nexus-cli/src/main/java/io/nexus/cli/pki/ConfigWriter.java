@@ -76,7 +76,7 @@ final class ConfigWriter {
                         scalar(added.dataDir().toString()),
                         radius(added.radius()),
                         list(shared.adminKeyHashes()));
-        DurableFile.replace(home.resolve(FILE_NAME), text.getBytes(StandardCharsets.UTF_8));
+        DurableFile.replacePublic(home.resolve(FILE_NAME), text.getBytes(StandardCharsets.UTF_8));
     }
 
     static void writeForPods(Path home, @Nullable Integer segments, String adminKeyHash) throws IOException {
@@ -94,7 +94,7 @@ final class ConfigWriter {
                   # The SHA-256 hash of the key in the admin profile.
                   admin_key_hashes: %s
                 """.formatted(segments(segments), list(List.of(adminKeyHash)));
-        DurableFile.replace(home.resolve(FILE_NAME), text.getBytes(StandardCharsets.UTF_8));
+        DurableFile.replacePublic(home.resolve(FILE_NAME), text.getBytes(StandardCharsets.UTF_8));
     }
 
     private static String radius(@Nullable RadiusConfig radius) {

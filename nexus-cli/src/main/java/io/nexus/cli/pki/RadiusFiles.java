@@ -204,7 +204,7 @@ public final class RadiusFiles {
         for (Map.Entry<Path, byte[]> file : contents.entrySet()) {
             Path target = nodeDir.resolve(file.getKey());
             Files.createDirectories(target.resolveSibling(""));
-            DurableFile.replaceSecret(target, file.getValue());
+            DurableFile.replace(target, file.getValue());
         }
     }
 }

@@ -1,11 +1,10 @@
 package io.nexus.cli.profile;
 
 import io.nexus.cli.common.CommandException;
+import io.nexus.cluster.common.DurableFile;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -73,18 +72,7 @@ public record Profile(
         append(yaml, TLS_CERT, relativize(directory, tlsCert));
         append(yaml, TLS_KEY, relativize(directory, tlsKey));
         append(yaml, API_KEY, apiKey);
-
-        Path temporary = Files.createTempFile(
-                directory,
-                "profile",
-                ".part",
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        try {
-            Files.writeString(temporary, yaml);
-            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            Files.deleteIfExists(temporary);
-        }
+        DurableFile.replace(file, yaml.toString().getBytes(StandardCharsets.UTF_8));
     }
 
     private static @Nullable String relativize(Path directory, @Nullable Path path) {

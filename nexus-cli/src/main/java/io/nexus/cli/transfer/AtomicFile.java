@@ -1,37 +1,52 @@
 package io.nexus.cli.transfer;
 
+import io.nexus.statemachine.files.PrivateFiles;
+import java.io.BufferedWriter;
 import java.io.IOException;
+import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.function.Consumer;
 
-/** Replaces a file atomically: it writes a temporary sibling and renames that over the target. */
+/** Writes the output file of a command, so that only its owner can read it and nobody sees it half written. */
 public final class AtomicFile {
     private AtomicFile() {}
 
     /**
-     * Writes the file.
+     * Writes a temporary sibling and renames it over the file. A destination such as a FIFO or {@code /dev/stdout} is
+     * written directly, because the rename would destroy it.
      *
      * @param content writes the content; if it throws, the old file stays in place
      */
     public static void write(Path path, Consumer<PrintWriter> content) throws IOException {
+        if (PrivateFiles.isStream(path)) {
+            append(path, content);
+            return;
+        }
         Path temporary = path.resolveSibling(path.getFileName() + ".part");
+        Files.deleteIfExists(temporary); // Another user may have a leftover file open.
         try {
-            try (PrintWriter out = new PrintWriter(Files.newBufferedWriter(temporary, StandardCharsets.UTF_8))) {
-                content.accept(out);
-                if (out.checkError()) {
-                    throw new IOException("Cannot write " + temporary + ". The disk may be full.");
-                }
-            }
+            append(temporary, content);
             Files.move(temporary, path, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
         } finally {
             Files.deleteIfExists(temporary);
+        }
+    }
+
+    private static void append(Path path, Consumer<PrintWriter> content) throws IOException {
+        try (PrintWriter out = new PrintWriter(new BufferedWriter(new OutputStreamWriter(
+                PrivateFiles.newOutputStream(path, StandardOpenOption.APPEND), StandardCharsets.UTF_8.newEncoder())))) {
+            content.accept(out);
+            if (out.checkError()) {
+                throw new IOException("Cannot write " + path + ". The disk may be full.");
+            }
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
         }
     }
 }

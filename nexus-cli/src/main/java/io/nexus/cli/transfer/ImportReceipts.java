@@ -1,6 +1,7 @@
 package io.nexus.cli.transfer;
 
 import io.nexus.api.v1.Allocation;
+import io.nexus.statemachine.files.PrivateFiles;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -138,8 +139,8 @@ final class ImportReceipts implements AutoCloseable {
     private FileChannel openForAppend() throws IOException {
         boolean isFull = Files.exists(file) && Files.size(file) / Long.BYTES > RECEIPTS_MAX;
         long[] kept = readNewest(isFull ? RECEIPTS_MAX / 2 : 0); // Also refuses a file of another format.
-        Files.createDirectories(file.resolveSibling("."));
-        FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        PrivateFiles.createDirectories(file.resolveSibling("."));
+        FileChannel channel = PrivateFiles.open(file, StandardOpenOption.APPEND);
         channel.truncate(isFull ? 0 : channel.size() / Long.BYTES * Long.BYTES); // A crash may have cut a receipt.
         if (channel.size() == 0) {
             ByteBuffer start = ByteBuffer.allocate(Long.BYTES * (1 + kept.length));

@@ -12,6 +12,7 @@ import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Responses;
 import io.nexus.cluster.error.ProblemException;
+import io.nexus.statemachine.files.PrivateFiles;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.GroupEntry;
 import java.io.IOException;
@@ -122,7 +123,7 @@ public final class PoolSplitter {
 
     private boolean run(@Nullable PoolSplit next) throws IOException {
         SplitJournal journal = journal();
-        Files.createDirectories(journal.file().resolveSibling("."));
+        PrivateFiles.createDirectories(journal.file().resolveSibling("."));
         try (FileChannel lockFile = journal.openLockFile();
                 ImportReceipts receipts = new ImportReceipts(receiptsFile)) {
             if (lockFile.tryLock() == null || (next != null && Files.exists(journal.file()))) {

@@ -6,6 +6,7 @@ import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.Group;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.Reservation;
+import io.nexus.statemachine.files.PrivateFiles;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -31,14 +32,13 @@ record SplitJournal(Path file) {
 
     /** Opens the file whose lock keeps an import from resuming the split of a running one. */
     FileChannel openLockFile() throws IOException {
-        return FileChannel.open(Path.of(file + ".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        return PrivateFiles.open(Path.of(file + ".lock"));
     }
 
     /** Returns once the file and its name are durable. */
     void write(PoolSplit split) throws IOException {
         Path temporary = Path.of(file + ".part");
-        try (FileChannel channel = FileChannel.open(
-                temporary, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
+        try (FileChannel channel = PrivateFiles.open(temporary, StandardOpenOption.TRUNCATE_EXISTING)) {
             DataOutputStream out = new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(channel)));
             out.writeLong(MAGIC);
             for (List<? extends Message> list : List.of(

@@ -1,5 +1,6 @@
 package io.nexus.statemachine.ratis;
 
+import io.nexus.statemachine.files.PrivateFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.lang.reflect.Field;
@@ -98,7 +99,8 @@ final class DurableVoteFile implements RaftStorageMetadataFile {
     /** Writes Java properties, padded with empty lines. The id in a vote is a UUID, which needs no escaping. */
     private static void write(Path file, RaftStorageMetadata vote) throws IOException {
         String text = "term=" + vote.getTerm() + "\nvotedFor=" + vote.getVotedFor() + "\n";
-        try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
+        try (RandomAccessFile out =
+                new RandomAccessFile(PrivateFiles.create(file).toFile(), "rw")) {
             out.write((text + "\n".repeat(SECTOR_BYTES - text.length())).getBytes(StandardCharsets.US_ASCII));
         }
         FileSync.syncContent(file);

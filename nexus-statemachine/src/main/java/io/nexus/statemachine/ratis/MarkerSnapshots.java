@@ -1,5 +1,6 @@
 package io.nexus.statemachine.ratis;
 
+import io.nexus.statemachine.files.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -57,7 +58,7 @@ final class MarkerSnapshots implements StateMachineStorage {
 
     void open(Path markers, Path downloadDirectory) throws IOException {
         cleanUp(markers, downloadDirectory);
-        Files.createDirectories(markers);
+        PrivateFiles.createDirectories(markers);
         directory = markers;
         refresh();
     }
@@ -96,8 +97,8 @@ final class MarkerSnapshots implements StateMachineStorage {
         String name = position.getTerm() + "_" + position.getIndex();
         Path temp = markers.resolve(TEMP_PREFIX + name);
         deleteTree(temp);
-        Files.createDirectories(temp);
-        Files.writeString(temp.resolve(MARKER_FILE), text + "\n", StandardCharsets.UTF_8);
+        PrivateFiles.createDirectories(temp);
+        PrivateFiles.write(temp.resolve(MARKER_FILE), (text + "\n").getBytes(StandardCharsets.UTF_8));
         FileSync.sync(temp.resolve(MARKER_FILE));
         FileSync.sync(temp);
         Path marker = markers.resolve(name);

@@ -1,5 +1,6 @@
 package io.nexus.statemachine.ratis;
 
+import io.nexus.statemachine.files.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -35,7 +36,7 @@ public final class StoreAheadFlag {
             return;
         }
         try {
-            Files.write(group.resolve(NAME), new byte[0]);
+            PrivateFiles.create(group.resolve(NAME));
             FileSync.sync(group);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

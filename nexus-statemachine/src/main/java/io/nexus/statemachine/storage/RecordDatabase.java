@@ -1,7 +1,7 @@
 package io.nexus.statemachine.storage;
 
+import io.nexus.statemachine.files.PrivateFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -78,7 +78,7 @@ final class RecordDatabase implements AutoCloseable {
 
     static RecordDatabase open(Path directory, StoreOptions options, Consumer<StorageFailureException> onSyncFailure) {
         try {
-            Files.createDirectories(directory);
+            PrivateFiles.createDirectories(directory);
             RocksLibrary.load(options.libraryDirectory());
             return new RecordDatabase(directory, options, onSyncFailure);
         } catch (RocksDBException | IOException e) {

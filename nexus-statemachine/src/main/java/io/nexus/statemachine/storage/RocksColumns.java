@@ -1,8 +1,8 @@
 package io.nexus.statemachine.storage;
 
+import io.nexus.statemachine.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -107,7 +107,7 @@ final class RocksColumns {
 
     static RocksColumns open(Path directory, StoreOptions options, Consumer<StorageFailureException> onSyncFailure) {
         try {
-            Files.createDirectories(directory);
+            PrivateFiles.createDirectories(directory);
             RocksLibrary.load(options.libraryDirectory());
             RocksColumns columns = new RocksColumns(directory, options, onSyncFailure);
             try {

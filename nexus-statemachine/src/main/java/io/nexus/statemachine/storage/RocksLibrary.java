@@ -1,7 +1,7 @@
 package io.nexus.statemachine.storage;
 
+import io.nexus.statemachine.files.PrivateFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.NativeLibraryLoader;
@@ -20,7 +20,7 @@ final class RocksLibrary {
      */
     static void load(@Nullable Path directory) throws IOException {
         if (directory != null) {
-            Files.createDirectories(directory);
+            PrivateFiles.createDirectories(directory);
             try {
                 NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
             } catch (UnsatisfiedLinkError | RuntimeException e) {

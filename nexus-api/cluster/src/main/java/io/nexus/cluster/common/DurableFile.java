@@ -1,5 +1,6 @@
 package io.nexus.cluster.common;
 
+import io.nexus.statemachine.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -7,43 +8,43 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Set;
 
 /** Replaces small files atomically, so that even a power failure leaves either the old or the new content. */
 public final class DurableFile {
     private DurableFile() {}
 
-    /** Returns once the new content is durable. Blocks on disk. Only one thread at a time may write a given file. */
+    /**
+     * Returns once the new content is durable, in a file that only its owner can read. Blocks on disk. Only one thread
+     * at a time may write a given file.
+     */
     public static void replace(Path file, byte[] content) throws IOException {
-        write(file, content);
+        Path temporary = unusedTemporary(file);
+        write(PrivateFiles.open(temporary), content);
+        rename(temporary, file);
     }
 
-    /** Like {@link #replace}, but the file has mode 0600 from its creation. */
-    public static void replaceSecret(Path file, byte[] content) throws IOException {
-        // A leftover temporary file would keep its permissions.
-        Files.deleteIfExists(temporary(file));
-        write(file, content, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    /** Like {@link #replace}, but the umask decides who can read the file. It is for certificates and settings. */
+    public static void replacePublic(Path file, byte[] content) throws IOException {
+        Path temporary = unusedTemporary(file);
+        write(FileChannel.open(temporary, StandardOpenOption.CREATE, StandardOpenOption.WRITE), content);
+        rename(temporary, file);
     }
 
-    private static Path temporary(Path file) {
-        return file.resolveSibling(file.getFileName() + ".new");
+    /** Deletes a leftover temporary file, which another user may have open. */
+    private static Path unusedTemporary(Path file) throws IOException {
+        Path temporary = file.resolveSibling(file.getFileName() + ".new");
+        Files.deleteIfExists(temporary);
+        return temporary;
     }
 
-    private static void write(Path file, byte[] content, FileAttribute<?>... attributes) throws IOException {
-        Path temporary = temporary(file);
-        Set<StandardOpenOption> options =
-                Set.of(StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
-        try (FileChannel out = FileChannel.open(temporary, options, attributes)) {
+    private static void write(FileChannel out, byte[] content) throws IOException {
+        try (out) {
             ByteBuffer bytes = ByteBuffer.wrap(content);
             while (bytes.hasRemaining()) {
                 out.write(bytes);
             }
             out.force(true);
         }
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        syncParent(file);
     }
 
     /** Renames a file or directory within its parent, atomically and durably. */

@@ -18,16 +18,16 @@ public final class PemWriter {
     private PemWriter() {}
 
     public static void writeCertificates(Path file, List<X509Certificate> certificates) throws IOException {
-        DurableFile.replace(file, encode("CERTIFICATE", certificates, X509Certificate::getEncoded));
+        DurableFile.replacePublic(file, encode("CERTIFICATE", certificates, X509Certificate::getEncoded));
     }
 
     public static void writeCrls(Path file, List<X509CRL> crls) throws IOException {
-        DurableFile.replace(file, encode("X509 CRL", crls, X509CRL::getEncoded));
+        DurableFile.replacePublic(file, encode("X509 CRL", crls, X509CRL::getEncoded));
     }
 
     /** Writes the key as unencrypted PKCS#8, with mode 0600. */
     public static void writeKey(Path file, PrivateKey key) throws IOException {
-        DurableFile.replaceSecret(file, encode("PRIVATE KEY", List.of(key), PrivateKey::getEncoded));
+        DurableFile.replace(file, encode("PRIVATE KEY", List.of(key), PrivateKey::getEncoded));
     }
 
     private static <T> byte[] encode(String label, List<T> objects, DerEncoder<T> encoder) throws IOException {

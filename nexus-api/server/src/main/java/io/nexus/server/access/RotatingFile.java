@@ -1,5 +1,6 @@
 package io.nexus.server.access;
 
+import io.nexus.statemachine.files.PrivateFiles;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -8,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
 /**
@@ -20,12 +20,15 @@ final class RotatingFile {
     private final long maxBytes;
     private final int rotatedFiles;
 
-    /** Creates the file if it is missing, and fails if it cannot be written. */
+    /** Creates the file if it is missing, makes it and its rotated files private, and fails if it cannot be written. */
     RotatingFile(Path path, long maxBytes, int rotatedFiles) throws IOException {
         this.path = path.toAbsolutePath();
         this.maxBytes = maxBytes;
         this.rotatedFiles = rotatedFiles;
         open().close();
+        for (int number = 1; number <= rotatedFiles; number++) {
+            PrivateFiles.restrict(rotated(number));
+        }
     }
 
     void append(List<String> lines) throws IOException {
@@ -46,15 +49,8 @@ final class RotatingFile {
     }
 
     private OutputStream open() throws IOException {
-        if (Files.notExists(path)) {
-            Files.createDirectories(path.getParent());
-            if (path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-                Files.createFile(
-                        path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----")));
-            }
-        }
-        return new BufferedOutputStream(
-                Files.newOutputStream(path, StandardOpenOption.CREATE, StandardOpenOption.APPEND));
+        PrivateFiles.createDirectories(path.getParent());
+        return new BufferedOutputStream(PrivateFiles.newOutputStream(path, StandardOpenOption.APPEND));
     }
 
     private void rotate() throws IOException {

@@ -10,6 +10,7 @@ import io.nexus.cluster.membership.identity.NodeIdentity;
 import io.nexus.cluster.raft.FatalHandler;
 import io.nexus.cluster.replication.records.RecordSalvage;
 import io.nexus.server.admin.recovery.replay.Directories;
+import io.nexus.statemachine.files.PrivateFiles;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.rows.NexusIndexRule;
 import io.nexus.statemachine.storage.CorruptStoreReader;
@@ -66,7 +67,7 @@ final class StoreOpener {
                             "A file of a store is corrupt. Start the node again, which then tries to repair it. {}",
                             SEE_MANUAL);
             try {
-                Files.write(directory.verificationRequest(), new byte[0]);
+                PrivateFiles.create(directory.verificationRequest());
             } catch (IOException e) {
                 failure.addSuppressed(e);
             }

@@ -1,6 +1,7 @@
 package io.nexus.cluster.membership.identity;
 
 import io.nexus.cluster.common.DurableFile;
+import io.nexus.statemachine.files.PrivateFiles;
 import io.nexus.statemachine.model.AddressChangeValidator;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.FeatureLevel;
@@ -13,7 +14,6 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -94,8 +94,8 @@ public record DataDirectory(Path root) {
     }
 
     /**
-     * Creates the directory if necessary, locks it for this process, and reads or generates the node's identity. Blocks
-     * on disk.
+     * Creates the directory if necessary, locks it for this process, makes it private, and reads or generates the
+     * node's identity. Blocks on disk.
      *
      * @throws DataDirectoryException if this process must not start with the directory
      * @throws UncheckedIOException if the disk fails
@@ -103,6 +103,7 @@ public record DataDirectory(Path root) {
     public NodeIdentity open(ImmutableSettings configured, NodeAddresses addresses) {
         FileChannel lock = lock();
         try {
+            makePrivate();
             IdentityFile file = new IdentityFile(root, IDENTITY_FILE);
             StoredIdentity stored = file.read().orElse(null);
             if (stored == null) {
@@ -117,6 +118,14 @@ public record DataDirectory(Path root) {
         } catch (RuntimeException e) {
             close(lock);
             throw e;
+        }
+    }
+
+    private void makePrivate() {
+        try {
+            DataDirectoryPermissions.restrict(this);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot make " + root + " private", e);
         }
     }
 
@@ -143,8 +152,8 @@ public record DataDirectory(Path root) {
     private FileChannel lock() {
         Path path = root.resolve("node.lock");
         try {
-            Files.createDirectories(root);
-            FileChannel channel = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            PrivateFiles.createDirectories(root);
+            FileChannel channel = PrivateFiles.open(path);
             if (tryLock(channel) == null) {
                 channel.close();
                 throw new DataDirectoryException("Another process is using the data directory " + root

@@ -1,12 +1,11 @@
 package io.nexus.cluster.membership.identity;
 
-import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
-import static java.nio.file.StandardOpenOption.WRITE;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.nexus.cluster.peer.v1.DiskMark;
 import io.nexus.cluster.peer.v1.KeptMarks;
+import io.nexus.statemachine.files.PrivateFiles;
 import io.nexus.statemachine.model.Invariant;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -238,7 +237,7 @@ public final class DiskMarks {
                 .put(bytes)
                 .clear();
         boolean isNew = !Files.exists(file);
-        try (FileChannel channel = FileChannel.open(file, CREATE, WRITE)) {
+        try (FileChannel channel = PrivateFiles.open(file)) {
             if (isNew) {
                 channel.write(ByteBuffer.allocate(2 * BLOCK_BYTES), 0);
             }

@@ -2,13 +2,13 @@ package io.nexus.cluster.membership.identity;
 
 import io.nexus.cluster.common.FileContent;
 import io.nexus.cluster.common.UnreadableFileException;
+import io.nexus.statemachine.files.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 
@@ -26,13 +26,10 @@ public final class JoinInstructionFile {
 
     public void write(JoinInstruction instruction) {
         try {
-            Files.createDirectories(path.getParent());
+            PrivateFiles.createDirectories(path.getParent());
             Files.deleteIfExists(path);
-            if (path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-                Files.createFile(
-                        path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-            }
-            Files.write(path, List.of(instruction.address(), instruction.token()));
+            String lines = instruction.address() + "\n" + instruction.token() + "\n";
+            PrivateFiles.write(path, lines.getBytes(StandardCharsets.UTF_8));
             if (Files.getOwner(path).getName().equals("root")) {
                 Files.setOwner(path, Files.getOwner(path.getParent())); // the node may run as another user
             }

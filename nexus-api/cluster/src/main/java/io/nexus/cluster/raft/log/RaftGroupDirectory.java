@@ -3,6 +3,7 @@ package io.nexus.cluster.raft.log;
 import io.nexus.cluster.common.DurableFile;
 import io.nexus.cluster.common.FileContent;
 import io.nexus.cluster.common.UnreadableFileException;
+import io.nexus.statemachine.files.PrivateFiles;
 import io.nexus.statemachine.ratis.GroupIds;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -53,7 +54,7 @@ public record RaftGroupDirectory(Path root, UUID clusterId) {
      * @param incarnations returns the newest known incarnation of a segment
      */
     public void prepare(LogRepair repair, IntUnaryOperator incarnations) throws IOException {
-        Files.createDirectories(root);
+        PrivateFiles.createDirectories(root);
         try (Stream<Path> entries = Files.list(root)) {
             List<Path> groups = entries.toList();
             for (Path entry : groups) {

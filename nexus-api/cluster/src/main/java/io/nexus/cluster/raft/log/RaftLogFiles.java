@@ -2,6 +2,7 @@ package io.nexus.cluster.raft.log;
 
 import com.google.protobuf.ByteString;
 import io.nexus.cluster.raft.LogEntry;
+import io.nexus.statemachine.files.PrivateFiles;
 import io.nexus.statemachine.ratis.GroupIds;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -86,7 +87,7 @@ public record RaftLogFiles(Path group) {
 
     /** Makes a durable group directory with the same log files, as hard links where the file system allows them. */
     public void linkInto(Path target) throws IOException {
-        Path current = Files.createDirectories(target.resolve(CURRENT));
+        Path current = PrivateFiles.createDirectories(target.resolve(CURRENT));
         for (LogFile file : files()) {
             Path source = file.segment.getPath();
             Path link = current.resolve(source.getFileName());

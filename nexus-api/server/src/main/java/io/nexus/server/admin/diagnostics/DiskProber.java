@@ -1,11 +1,10 @@
 package io.nexus.server.admin.diagnostics;
 
-import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
-import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.nexus.api.v1.DiskProbe;
 import io.nexus.cluster.common.concurrent.Threads;
+import io.nexus.statemachine.files.PrivateFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -95,7 +94,7 @@ final class DiskProber {
         List<Long> micros = new ArrayList<>();
         byte[] block = new byte[BLOCK_BYTES];
         Path path = directory.resolve("fsync-probe-" + UUID.randomUUID());
-        try (FileChannel channel = FileChannel.open(path, CREATE_NEW, WRITE, DELETE_ON_CLOSE)) {
+        try (FileChannel channel = PrivateFiles.open(path, DELETE_ON_CLOSE)) {
             long deadline = System.nanoTime() + SAMPLING_TIME.toNanos();
             do {
                 ThreadLocalRandom.current().nextBytes(block); // Some file systems skip an unchanged block.

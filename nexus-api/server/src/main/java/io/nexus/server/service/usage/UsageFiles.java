@@ -1,10 +1,9 @@
 package io.nexus.server.service.usage;
 
-import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
-import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.nexus.api.v1.UsageSample;
+import io.nexus.statemachine.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -75,9 +74,9 @@ public final class UsageFiles {
     /** Stores each sample, unless its hour already has one with more allocations. */
     public void merge(String poolId, int instance, List<UsageSample> samples) throws IOException {
         if (!Files.isDirectory(directory)) {
-            Files.createDirectories(directory);
+            PrivateFiles.createDirectories(directory);
         }
-        try (FileChannel file = FileChannel.open(file(instance), CREATE, READ, WRITE)) {
+        try (FileChannel file = PrivateFiles.open(file(instance), READ)) {
             for (UsageSample sample : samples) {
                 int offset = offset(sample.getTime());
                 ByteBuffer slot = ByteBuffer.allocate(SLOT_BYTES);

@@ -1,5 +1,6 @@
 package io.nexus.server.admin.recovery.replay;
 
+import io.nexus.statemachine.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -23,7 +24,7 @@ public final class Directories {
 
     /** Renames a directory to {@code parent/name}, atomically and durably. */
     static void move(Path source, Path parent, String name) throws IOException {
-        Files.createDirectories(parent);
+        PrivateFiles.createDirectories(parent);
         Files.move(source, parent.resolve(name), StandardCopyOption.ATOMIC_MOVE);
         // The two directories above may be new as well.
         for (Path directory : List.of(parent, parent.resolve(".."), parent.resolve("../.."))) {

@@ -5,6 +5,7 @@ import io.nexus.cluster.common.FileContent;
 import io.nexus.cluster.common.UnreadableFileException;
 import io.nexus.cluster.membership.identity.DataDirectoryException;
 import io.nexus.statemachine.codec.IncarnationCodec;
+import io.nexus.statemachine.files.PrivateFiles;
 import io.nexus.statemachine.model.Incarnation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -65,7 +66,7 @@ public final class RecoveryFiles {
 
     /** A new empty directory for temporary data, on the same file system. */
     public Path newScratchDirectory() throws IOException {
-        return Files.createTempDirectory(Files.createDirectories(directory.resolve(SCRATCH)), "");
+        return Files.createTempDirectory(PrivateFiles.createDirectories(directory.resolve(SCRATCH)), "");
     }
 
     /** Deletes the temporary data that a crash left behind. */
@@ -138,7 +139,7 @@ public final class RecoveryFiles {
 
     private void write(Path file, byte[] content) {
         try {
-            Files.createDirectories(directory);
+            PrivateFiles.createDirectories(directory);
             DurableFile.replace(file, content);
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot write " + file, e);
