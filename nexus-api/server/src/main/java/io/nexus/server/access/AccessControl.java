@@ -60,7 +60,8 @@ public final class AccessControl {
             Predicate<X509Certificate[]> isTrusted,
             InstantSource clock,
             AuditLog auditLog,
-            Meters meters) {}
+            Meters meters,
+            RemoteAccessAdvice advice) {}
 
     private record AnonymousCall(String operation, InetAddress source, long atNanos) {}
 
@@ -68,7 +69,7 @@ public final class AccessControl {
         this.config = config;
         this.dependencies = dependencies;
         this.authenticator =
-                new Authenticator(config, dependencies.credentials(), dependencies.isTrusted(), dependencies.clock());
+                new Authenticator(config, dependencies.credentials(), dependencies.isTrusted(), dependencies.clock(), dependencies.advice());
     }
 
     /** Sets the check that precedes authentication, and that ends open streams. Public operations are exempt. */
@@ -78,6 +79,11 @@ public final class AccessControl {
 
     public SecurityConfig config() {
         return config;
+    }
+
+    /** Returns whether the sender may see everything without a credential, so that a probe may give it details. */
+    public boolean needsNoCredential(ClientRequest request) {
+        return authenticator.needsNoCredential(request);
     }
 
     /** Judges one request. The caller must call {@link Admission#finish}, whether or not it was admitted. */
@@ -179,6 +185,11 @@ public final class AccessControl {
                 && config.authentication() == SecurityConfig.Authentication.OPTIONAL) {
             dependencies.meters().counter(MetricNames.ANONYMOUS_REQUESTS).inc();
             lastAnonymousCall = new AnonymousCall(operation, source, System.nanoTime());
+        } else if (unauthenticated != null
+                && unauthenticated.reason() == Reason.UNAUTHENTICATED
+                && credential == null
+                && config.authentication() == SecurityConfig.Authentication.LOOPBACK) {
+            lastAnonymousCall = new AnonymousCall(operation, source, System.nanoTime());
         }
         return new Admission(operation, rule, source, identity, refusal);
     }
@@ -236,7 +247,10 @@ public final class AccessControl {
                         perSecond);
     }
 
-    /** Describes the latest call that {@code security.auth: require} would have refused, if it is recent. */
+    /**
+     * Describes the latest call without a credential, if it is recent: one that {@code security.auth: optional} has
+     * permitted, or one that a node without security settings has refused.
+     */
     public Optional<String> recentAnonymousCall() {
         return Optional.ofNullable(lastAnonymousCall)
                 .filter(call -> System.nanoTime() - call.atNanos() < ANONYMOUS_CALL_SHOWN.toNanos())

@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It tries an API key, a device signature, a client certificate and the source network, in that order. A Nexus key
  * that is unknown, and any credential that is expired or revoked, is refused. Other unknown credentials are skipped,
- * because clients and proxies may send them for other purposes. Thread-safe; never blocks.
+ * because clients and proxies may send them for other purposes.
+ *
+ * <p>A node without security settings admits an unidentified caller only from loopback. Thread-safe; never blocks.
  */
 final class Authenticator {
     private static final String NO_CREDENTIALS =
@@ -29,6 +31,7 @@ final class Authenticator {
     private final CredentialReplica source;
     private final Predicate<X509Certificate[]> isTrusted;
     private final InstantSource clock;
+    private final RemoteAccessAdvice advice;
     private final CommonNames commonNames = new CommonNames();
     private volatile CredentialIndex index;
 
@@ -54,7 +57,9 @@ final class Authenticator {
             SecurityConfig config,
             CredentialReplica source,
             Predicate<X509Certificate[]> isTrusted,
-            InstantSource clock) {
+            InstantSource clock,
+            RemoteAccessAdvice advice) {
+        this.advice = advice;
         this.config = config;
         this.source = source;
         this.isTrusted = isTrusted;
@@ -115,6 +120,16 @@ final class Authenticator {
                     + "\" has no role. Grant one with `nexus key create --certificate`.";
         }
 
+        boolean servesLoopback = config.authentication() == SecurityConfig.Authentication.LOOPBACK;
+        if (servesLoopback && request.source().isLoopbackAddress()) {
+            // This precedes the networks. One that contains loopback must neither take away the rights of the local
+            // operator, who could then not revoke it, nor admit a web page after DNS rebinding.
+            Problem foreignHost = HostNames.refusal(request.authority(), config.allowedHosts());
+            if (foreignHost != null || !request.isForwarded()) {
+                return new Result(null, null, foreignHost);
+            }
+        }
+
         Credential network = credentials.byAddress(request.source(), clock.millis());
         if (network != null) {
             return new Result(network, null, null);
@@ -122,14 +137,24 @@ final class Authenticator {
         if (config.authentication() == SecurityConfig.Authentication.OPTIONAL) {
             return Result.ANONYMOUS;
         }
+        String missing = servesLoopback ? advice.refusal(request) : NO_CREDENTIALS;
         if (failure != null) {
-            return new Result(null, null, unlessOutdated(failure, state));
+            return new Result(null, null, unlessOutdated(servesLoopback ? failure + " " + missing : failure, state));
         }
         // The status page asks for a key when it gets 401, and must be able to do so in a cluster without a quorum.
         return new Result(
                 null,
                 null,
-                state == State.CATCHING_UP ? unlessOutdated(NO_CREDENTIALS, state) : unauthenticated(NO_CREDENTIALS));
+                state == State.CATCHING_UP ? unlessOutdated(missing, state) : unauthenticated(missing));
+    }
+
+    /** Returns whether this node would serve the sender every operation even without a credential. */
+    boolean needsNoCredential(ClientRequest request) {
+        return config.authentication().admitsEverybody()
+                || (config.authentication() == SecurityConfig.Authentication.LOOPBACK
+                        && request.source().isLoopbackAddress()
+                        && !request.isForwarded()
+                        && HostNames.refusal(request.authority(), config.allowedHosts()) == null);
     }
 
     /** Finds the credential that the node's configuration names for a sender, even if authentication is off. */

@@ -224,8 +224,9 @@ public enum ConfigKey {
             "security.auth",
             ValueKind.choice("auto", "off", "optional", "require"),
             "auto",
-            "Client authentication. optional permits every call that has no credentials. auto: require if tls_cert"
-                    + " or admin_key_hashes is set, otherwise off."),
+            "Client authentication. off permits every call, and optional every call that has no credentials. auto:"
+                    + " require if tls_cert or admin_key_hashes is set; otherwise only callers on loopback need no"
+                    + " credential."),
     ADMIN_KEY_HASHES(
             "security.admin_key_hashes",
             ValueKind.hashes(),
@@ -236,7 +237,7 @@ public enum ConfigKey {
             ValueKind.hosts(),
             "",
             "Names accepted in the HTTP Host header, against DNS rebinding. IP addresses and localhost are always"
-                    + " accepted. Empty: any name."),
+                    + " accepted. Empty: any name, except for callers on loopback of a node without security settings."),
     RATE_LIMIT(
             "security.rate_limit",
             ValueKind.count(0, 10_000_000),
@@ -252,7 +253,8 @@ public enum ConfigKey {
             "security.audit_log",
             ValueKind.file(),
             "",
-            "File of the audit log. Empty: audit/audit.log in the data directory, or none if auth is off."),
+            "File of the audit log. Empty: audit/audit.log in the data directory if auth is optional or require,"
+                    + " otherwise none."),
     AUDIT_LOG_BYTES(
             "security.audit_log_bytes",
             ValueKind.bytes("64KiB", "10GiB"),

@@ -50,6 +50,11 @@ public record HostPort(String host, int port) {
         return host.isEmpty() || host.equals("0.0.0.0") || host.equals("::");
     }
 
+    /** Returns true if only this machine can reach the address. It resolves no name. */
+    public boolean isLoopback() {
+        return host.matches("127(\\.[0-9]+){3}") || host.equals("::1") || host.equalsIgnoreCase("localhost");
+    }
+
     /** Returns the address with the same port on another host. */
     public HostPort at(String otherHost) {
         return new HostPort(otherHost, port);

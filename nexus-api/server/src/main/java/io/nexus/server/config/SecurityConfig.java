@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param tls null if the node has no certificate
  * @param adminKeyHashes the SHA-256 hashes, in hex, of admin keys that are valid without being stored in the cluster
- * @param allowedHosts the accepted names in the HTTP Host header, in lower case; empty to accept any
+ * @param allowedHosts the accepted host names, in lower case. If it is empty, a caller with a credential may use any
+ *     name, and so may every caller if authentication is off or optional.
  * @param rateLimit the requests per second of an identity that has no limit of its own; 0 for unlimited
  * @param revocationWindow the staleness of the catalogue up to which the node allocates for credentials
  * @param auditLog null if the node writes no audit log
@@ -27,7 +28,7 @@ public record SecurityConfig(
 
     /** The settings of a configuration without a security section. */
     public static final SecurityConfig NONE =
-            new SecurityConfig(null, Authentication.OFF, List.of(), List.of(), 0, Duration.ofHours(1), null);
+            new SecurityConfig(null, Authentication.LOOPBACK, List.of(), List.of(), 0, Duration.ofHours(1), null);
 
     public SecurityConfig {
         adminKeyHashes = List.copyOf(adminKeyHashes);
@@ -40,7 +41,17 @@ public record SecurityConfig(
         OFF,
         /** The node checks the credentials that it receives, and permits every call that has none. */
         OPTIONAL,
-        REQUIRE
+        /**
+         * The mode of a node without security settings. The node checks the credentials that it receives, and permits a
+         * call that has none only from loopback.
+         */
+        LOOPBACK,
+        REQUIRE;
+
+        /** Returns whether the operator has opened the node to every machine that can reach it. */
+        public boolean admitsEverybody() {
+            return this == OFF || this == OPTIONAL;
+        }
     }
 
     /**

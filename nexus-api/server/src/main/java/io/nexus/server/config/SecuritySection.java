@@ -54,7 +54,7 @@ final class SecuritySection {
         List<String> adminKeyHashes = lowerCase(ConfigKey.ADMIN_KEY_HASHES);
         boolean isSecured = tls != null || !adminKeyHashes.isEmpty();
         Authentication authentication =
-                choice(ConfigKey.AUTH, Authentication.class, isSecured ? Authentication.REQUIRE : Authentication.OFF);
+                choice(ConfigKey.AUTH, Authentication.class, isSecured ? Authentication.REQUIRE : Authentication.LOOPBACK);
         return new SecurityConfig(
                 tls,
                 authentication,
@@ -83,7 +83,7 @@ final class SecuritySection {
     }
 
     private SecurityConfig.@Nullable AuditLog auditLog(Authentication authentication) {
-        if (!isSet(ConfigKey.AUDIT_LOG) && authentication == Authentication.OFF) {
+        if (!isSet(ConfigKey.AUDIT_LOG) && (authentication == Authentication.OFF || authentication == Authentication.LOOPBACK)) {
             return null;
         }
         return new SecurityConfig.AuditLog(

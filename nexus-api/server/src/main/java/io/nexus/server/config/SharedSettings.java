@@ -94,7 +94,9 @@ public final class SharedSettings {
             case SNAPSHOT_INTERVAL -> config.snapshots().interval();
             case PEER_TLS -> tls == null ? "off" : tls.peerMode();
             case CLIENT_TLS -> tls == null ? "off" : tls.clientMode();
-            case AUTH -> security.authentication();
+            // Only the value auto selects the mode LOOPBACK.
+            case AUTH ->
+                security.authentication() == SecurityConfig.Authentication.LOOPBACK ? "auto" : security.authentication();
             case ADMIN_KEY_HASHES -> fingerprint(security.adminKeyHashes());
             case RATE_LIMIT -> security.rateLimit();
             case REVOCATION_WINDOW -> security.revocationWindow();

@@ -1,5 +1,6 @@
 package io.nexus.server.node;
 
+import io.nexus.server.access.MembershipIds;
 import io.nexus.api.v1.ClusterServiceGrpc;
 import io.nexus.cluster.error.Problem;
 import io.nexus.cluster.membership.identity.FormerMembership;
@@ -24,6 +25,6 @@ record FormerMemberRefusal(FormerMembership membership) implements AccessControl
                         && operation.equals(ClusterServiceGrpc.getStatusMethod().getFullMethodName()))) {
             return null;
         }
-        return Problem.of(Reason.NODE_STOPPING, "Use another node, because %s.", reason);
+        return Problem.of(Reason.NODE_STOPPING, "Use another node, because %s.", MembershipIds.abbreviate(reason));
     }
 }

@@ -169,7 +169,8 @@ public final class NexusNode implements AutoCloseable {
                         chain -> base.tls() != null && base.tls().isStillTrusted(chain, false),
                         gate.credentialClock(),
                         base.auditLog(),
-                        meters));
+                        meters,
+                        setup.remoteAccessAdvice()));
         FormerMemberRefusal formerMember =
                 new FormerMemberRefusal(base.bootstrap().formerMembership());
         access.shutOffBy(operation -> {

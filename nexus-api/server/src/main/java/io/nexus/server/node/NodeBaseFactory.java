@@ -1,5 +1,6 @@
 package io.nexus.server.node;
 
+import io.nexus.server.config.SecurityConfig;
 import io.nexus.cluster.common.concurrent.ShutdownSequence;
 import io.nexus.cluster.membership.ClusterThreads;
 import io.nexus.cluster.membership.ClusterView;
@@ -79,6 +80,8 @@ final class NodeBaseFactory {
         corruptCopies.load(directory.root());
         StoreOpener stores = new StoreOpener(setup, identity, corruptCopies, fatal);
         NodeStore store = openStore(stores);
+        CredentialDirectory credentials = new CredentialDirectory(store);
+        checkUpgrade(identity, credentials);
         AuditLog auditLog = components.register(AuditLog.open(
                 setup.config().security().auditLog(), setup.addresses().name(), InstantSource.system(), meters));
         PeerTls peerTls = tls == null
@@ -114,7 +117,6 @@ final class NodeBaseFactory {
         CommandIds ids = new CommandIds();
         PoolResolver resolver =
                 new PoolResolver(pools, pools.catalogueDirectory(), gate.router(), ids, System::nanoTime);
-        CredentialDirectory credentials = new CredentialDirectory(store);
         ClusterView cluster = gate.cluster();
         RevocationFence fence = new RevocationFence(
                 new RevocationFence.Sources(
@@ -165,6 +167,20 @@ final class NodeBaseFactory {
         HostPort raft = setup.raftListen();
         RaftPort.requireFree(raft.isWildcard() ? "0.0.0.0" : raft.host(), raft.port());
         return components.register(stores.openSegments());
+    }
+
+    /** A store without the meta group, as after a repair, cannot show whether the cluster has credentials. */
+    private void checkUpgrade(NodeIdentity identity, CredentialDirectory credentials) {
+        if (setup.config().security().authentication() == SecurityConfig.Authentication.LOOPBACK
+                && identity.stage().isCommitted()
+                && credentials.isLoaded()) {
+            UnsecuredUpgradeCheck.check(
+                    identity.requirePlan(),
+                    identity.nodeId(),
+                    credentials.credentials(),
+                    System.currentTimeMillis(),
+                    setup.remoteAccessAdvice());
+        }
     }
 
     private RefusalLog refusalLog(AuditLog auditLog) {

@@ -83,9 +83,12 @@ final class NodeReadiness implements Readiness {
     @Override
     public boolean servesLookups() {
         State state = credentials.state();
+        SecurityConfig.Authentication mode = base.setup().config().security().authentication();
         boolean admitsReaders = state == State.CAUGHT_UP
                 || state == State.OUTDATED
-                || base.setup().config().security().authentication() != SecurityConfig.Authentication.REQUIRE;
+                || mode.admitsEverybody()
+                || (mode == SecurityConfig.Authentication.LOOPBACK
+                        && credentials.credentials().isEmpty());
         return credentials.hasCatalogue() && admitsReaders && formerMembership.reason() == null;
     }
 

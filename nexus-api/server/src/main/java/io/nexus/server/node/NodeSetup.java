@@ -1,5 +1,6 @@
 package io.nexus.server.node;
 
+import io.nexus.server.access.RemoteAccessAdvice;
 import io.nexus.cluster.membership.PeerAddresses;
 import io.nexus.cluster.membership.bootstrap.BootstrapConfig;
 import io.nexus.cluster.membership.clock.ClockGuard;
@@ -146,6 +147,10 @@ record NodeSetup(NodeConfig config, String machineName) {
                 config.limits().httpConnections(),
                 config.limits().requestTimeout(),
                 tls);
+    }
+
+    RemoteAccessAdvice remoteAccessAdvice() {
+        return new RemoteAccessAdvice(config.api().grpcAddr());
     }
 
     int maxWatchers() {

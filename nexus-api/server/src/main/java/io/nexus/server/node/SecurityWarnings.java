@@ -24,10 +24,17 @@ final class SecurityWarnings {
                 || isExposed(config.cluster().peerAddr(), config.cluster().raftAddr());
         boolean isAuthOff = security.authentication() == SecurityConfig.Authentication.OFF;
         List<String> warnings = new ArrayList<>();
-        if (tls == null && isExposed) {
+        if (security.authentication() == SecurityConfig.Authentication.LOOPBACK && isExposed) {
+            warnings.add("this node listens beyond loopback without TLS, so its traffic is unprotected, and it serves other"
+                    + " machines only if they have a credential"
+                    + access.recentAnonymousCall()
+                            .map(call -> "; it has refused " + call)
+                            .orElse("")
+                    + MANUAL);
+        } else if (tls == null && isExposed) {
             warnings.add((isAuthOff
                             ? "this node listens beyond loopback without TLS or authentication, so anyone who reaches it can read and release every address"
-                            : "this node listens beyond loopback without TLS, so API keys travel in plaintext and anyone who reaches it can act as a node")
+                            : "this node listens beyond loopback without TLS, so API keys travel in plaintext and anyone who reads its traffic can act as a node")
                     + MANUAL);
         } else if (isAuthOff && exposesClientPorts) {
             warnings.add("security.auth is off, so anyone who reaches this node can read and release every address"
@@ -47,10 +54,6 @@ final class SecurityWarnings {
     }
 
     private static boolean isExposed(HostPort... addresses) {
-        return Stream.of(addresses)
-                .map(HostPort::host)
-                .anyMatch(host -> !host.matches("127(\\.[0-9]+){3}")
-                        && !host.equals("::1")
-                        && !host.equalsIgnoreCase("localhost"));
+        return !Stream.of(addresses).allMatch(HostPort::isLoopback);
     }
 }

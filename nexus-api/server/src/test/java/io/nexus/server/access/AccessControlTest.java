@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nexus.server.config.HostPort;
 import io.nexus.cluster.common.ApiKeys;
 import io.nexus.cluster.metrics.Meters;
 import io.nexus.cluster.metrics.MetricNames;
@@ -63,7 +64,8 @@ class AccessControlTest {
                         chain -> certificatesTrusted,
                         () -> now,
                         AuditLog.open(null, "n1", () -> now, meters),
-                        meters));
+                        meters,
+ new RemoteAccessAdvice(new HostPort("", 9000))));
     }
 
     private AccessControl required() throws IOException {
@@ -85,6 +87,12 @@ class AccessControlTest {
             }
 
             @Override
+ public String authority() { return "nexus.example"; }
+
+ @Override
+ public boolean isForwarded() { return false; }
+
+ @Override
             public InetAddress source() {
                 return address;
             }

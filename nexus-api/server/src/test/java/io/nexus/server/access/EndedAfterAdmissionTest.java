@@ -106,6 +106,12 @@ final class EndedAfterAdmissionTest {
                     }
 
                     @Override
+ public String authority() { return "nexus.example"; }
+
+ @Override
+ public boolean isForwarded() { return false; }
+
+ @Override
                     public InetAddress source() {
                         return InetAddress.getLoopbackAddress();
                     }

@@ -1,5 +1,6 @@
 package io.nexus.server.access;
 
+import io.nexus.server.config.HostPort;
 import io.nexus.cluster.common.ApiKeys;
 import io.nexus.cluster.metrics.Meters;
 import io.nexus.cluster.raft.CommandRouter;
@@ -51,7 +52,8 @@ public final class TestAccess implements CredentialReplica {
                             chain -> true,
                             InstantSource.system(),
                             AuditLog.open(null, "test", InstantSource.system(), meters),
-                            meters));
+                            meters,
+ new RemoteAccessAdvice(new HostPort("", 9000))));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

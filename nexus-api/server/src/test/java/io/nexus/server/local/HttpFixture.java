@@ -161,7 +161,7 @@ public final class HttpFixture implements AutoCloseable {
     }
 
     public String rawGet(String path) {
-        return raw("GET " + path + " HTTP/1.1\r\nHost: nexus\r\nAccept-Encoding: gzip\r\nConnection: close\r\n\r\n");
+        return raw("GET " + path + " HTTP/1.1\r\nHost: localhost\r\nAccept-Encoding: gzip\r\nConnection: close\r\n\r\n");
     }
 
     public void pool(String id, String cidr, String... more) {
@@ -184,7 +184,7 @@ public final class HttpFixture implements AutoCloseable {
 
     /** False once the server takes no more requests. */
     public boolean accepts() {
-        try (Socket socket = open("GET /health HTTP/1.1\r\nHost: nexus\r\nConnection: close\r\n\r\n")) {
+        try (Socket socket = open("GET /health HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")) {
             byte[] status = socket.getInputStream().readNBytes(12);
             return new String(status, StandardCharsets.US_ASCII).equals("HTTP/1.1 200");
         } catch (IOException e) {

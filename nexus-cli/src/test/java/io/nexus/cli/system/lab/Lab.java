@@ -124,6 +124,9 @@ public final class Lab implements AutoCloseable {
             environment.put("LAB_TIME", clock.file().toString());
             environment.put("LD_PRELOAD", machine.tool("labtime").toString());
         }
+        if (security == null) {
+            environment.putIfAbsent("NEXUS_AUTH", "off"); // The clients may be outside the node's network namespace.
+        }
         List<String> command = new ArrayList<>(network.on(number));
         command.add(setup.launcher.toString());
         NodeProcess process = new NodeProcess(

@@ -50,6 +50,10 @@ public final class AccessInterceptor implements ServerInterceptor {
             .map(header -> Metadata.Key.of(header.headerName(), Metadata.ASCII_STRING_MARSHALLER))
             .toList();
 
+    private static final List<Metadata.Key<String>> FORWARDING_KEYS = ClientRequest.FORWARDING_HEADERS.stream()
+            .map(name -> Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER))
+            .toList();
+
     private final AccessControl access;
     private final ToLongFunction<MethodDescriptor<?, ?>> deadlines;
 
@@ -237,6 +241,16 @@ public final class AccessInterceptor implements ServerInterceptor {
             return ((InetSocketAddress)
                             Objects.requireNonNull(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)))
                     .getAddress();
+        }
+
+        @Override
+        public @Nullable String authority() {
+            return call.getAuthority();
+        }
+
+        @Override
+        public boolean isForwarded() {
+            return FORWARDING_KEYS.stream().anyMatch(headers::containsKey);
         }
     }
 }

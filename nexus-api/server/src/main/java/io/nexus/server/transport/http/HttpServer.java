@@ -249,7 +249,7 @@ public final class HttpServer implements AutoCloseable {
         new VerifyRoutes(services.verifications()).register(routes);
         new KeyRoutes(services.keyspace()).register(routes);
         new SearchRoutes(services.search()).register(routes);
-        new OperationsRoutes(services.cluster(), access.config().authentication(), meters).register(routes);
+        new OperationsRoutes(services.cluster(), meters).register(routes);
         new ActivityRoutes(services.pools(), meters).register(routes);
         new IdentityRoutes().register(routes);
         new PageRoutes().register(routes);

@@ -251,7 +251,7 @@ final class RadiusSessionHttpTest extends RadiusSessionTestBase {
         RadiusLine holder = line("jane", 1).up();
         line("joe", 2).with("Framed-IP-Address", holder.ip()).accounting("Start");
 
-        try (Socket watch = http.open("GET /api/v1/watch?subscriber=jane HTTP/1.1\r\nHost: nexus\r\n\r\n")) {
+        try (Socket watch = http.open("GET /api/v1/watch?subscriber=jane HTTP/1.1\r\nHost: localhost\r\n\r\n")) {
             String entry = new BufferedReader(new InputStreamReader(watch.getInputStream(), StandardCharsets.UTF_8))
                     .lines()
                     .filter(text -> text.contains("/allocations/"))

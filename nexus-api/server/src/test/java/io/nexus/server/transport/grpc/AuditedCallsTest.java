@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.nexus.server.access.RemoteAccessAdvice;
+import io.nexus.server.config.HostPort;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -81,7 +83,8 @@ final class AuditedCallsTest {
                         chain -> true,
                         InstantSource.system(),
                         log,
-                        meters));
+                        meters,
+ new RemoteAccessAdvice(new HostPort("", 9000))));
         Duration deadline = Duration.ofSeconds(30);
         server = new GrpcServer(
                 new GrpcServer.Settings(

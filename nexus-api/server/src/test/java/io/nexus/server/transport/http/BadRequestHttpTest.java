@@ -86,7 +86,7 @@ final class BadRequestHttpTest {
         assertThat(nexus.raw("\u0016\u0003\u0001 hello\r\n\r\n"))
                 .startsWith("HTTP/1.1 400")
                 .doesNotContain("jetty");
-        assertThat(nexus.raw("GET /health HTTP/1.1\r\nHost: nexus\r\nX-A: " + "y".repeat(9_000) + "\r\n\r\n"))
+        assertThat(nexus.raw("GET /health HTTP/1.1\r\nHost: localhost\r\nX-A: " + "y".repeat(9_000) + "\r\n\r\n"))
                 .startsWith("HTTP/1.1 431");
         assertThat(nexus.get("/health").status()).isEqualTo(200);
     }
@@ -153,7 +153,7 @@ final class BadRequestHttpTest {
         assertThat(answer.status()).isEqualTo(413);
         assertThat(answer.text("reason")).isEqualTo("MESSAGE_TOO_LARGE");
         String chunk = "10000\r\n" + " ".repeat(0x10000) + "\r\n";
-        assertThat(nexus.raw("POST /allocate HTTP/1.1\r\nHost: nexus\r\nTransfer-Encoding: chunked\r\n\r\n"
+        assertThat(nexus.raw("POST /allocate HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n"
                         + chunk.repeat(17)))
                 .as("without a length in advance")
                 .startsWith("HTTP/1.1 413");
@@ -174,7 +174,7 @@ final class BadRequestHttpTest {
         try {
             for (int i = 0; i < 30; i++) {
                 stalled.add(nexus.open(
-                        "POST /allocate HTTP/1.1\r\nHost: nexus\r\nContent-Length: 50000\r\n\r\n" + " ".repeat(sent)));
+                        "POST /allocate HTTP/1.1\r\nHost: localhost\r\nContent-Length: 50000\r\n\r\n" + " ".repeat(sent)));
             }
             for (int i = 0; i < 20; i++) {
                 assertThat(nexus.get("/health").status()).isEqualTo(200);

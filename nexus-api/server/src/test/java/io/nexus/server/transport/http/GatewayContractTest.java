@@ -262,8 +262,8 @@ final class GatewayContractTest {
 
     @Test
     void keptConnection_survivesErrorsWithoutBody() {
-        String twice = "GET /api/v1/allocations/nobody HTTP/1.1\r\nHost: nexus\r\n\r\n"
-                + "GET /health HTTP/1.1\r\nHost: nexus\r\nConnection: close\r\n\r\n";
+        String twice = "GET /api/v1/allocations/nobody HTTP/1.1\r\nHost: localhost\r\n\r\n"
+                + "GET /health HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
         assertThat(nexus.raw(twice)).containsSubsequence("HTTP/1.1 404", "Content-Length: 0", "HTTP/1.1 200", "ok");
     }
 }

@@ -305,7 +305,7 @@ final class HttpContractIntegrationTest {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port(node))) {
             socket.setSoTimeout(20_000);
             String request =
-                    "GET " + path + " HTTP/1.1\r\nHost: nexus\r\nAccept-Encoding: gzip\r\nConnection: close\r\n\r\n";
+                    "GET " + path + " HTTP/1.1\r\nHost: localhost\r\nAccept-Encoding: gzip\r\nConnection: close\r\n\r\n";
             socket.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
             ByteArrayOutputStream answer = new ByteArrayOutputStream();
             socket.getInputStream().transferTo(answer);
@@ -318,7 +318,7 @@ final class HttpContractIntegrationTest {
     private static Socket watch(int node, String header) throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port(node));
         socket.setSoTimeout(20_000);
-        String request = "GET /api/v1/watch?pool=isp&snapshot=false HTTP/1.0\r\nHost: nexus\r\n" + header + "\r\n";
+        String request = "GET /api/v1/watch?pool=isp&snapshot=false HTTP/1.0\r\nHost: localhost\r\n" + header + "\r\n";
         socket.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
         return socket;
     }

@@ -297,7 +297,7 @@ final class OpenApiAnswersTest {
         get("/api/v1/keys?key=/nexus/pools/none/config");
         get("/api/v1/keys?prefix=/etc");
         get("/api/v1/watch?snapshot=perhaps");
-        try (Socket socket = nexus.open("GET /api/v1/watch?snapshot=false HTTP/1.0\r\nHost: nexus\r\n\r\n")) {
+        try (Socket socket = nexus.open("GET /api/v1/watch?snapshot=false HTTP/1.0\r\nHost: localhost\r\n\r\n")) {
             String head = new String(socket.getInputStream().readNBytes(200), StandardCharsets.UTF_8);
             assertThat(head).startsWith("HTTP/1.1 200").contains("text/event-stream");
             documented.seen().add("GET /api/v1/watch 200 text/event-stream");

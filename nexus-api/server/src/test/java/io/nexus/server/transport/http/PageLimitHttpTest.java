@@ -23,7 +23,7 @@ final class PageLimitHttpTest {
     /** Only the size decides whether a request counts as a page. */
     private static final String PAGE = PLAIN_CALL + " ".repeat(10_000);
 
-    private static final String HEAD = "POST /sync HTTP/1.1\r\nHost: nexus\r\nConnection: close\r\n";
+    private static final String HEAD = "POST /sync HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n";
 
     @Test
     void pageBeyondTheLimit_isOverloadedUntilOthersAreAnswered_whilePlainCallsPass() throws IOException {

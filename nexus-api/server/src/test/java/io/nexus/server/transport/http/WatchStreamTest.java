@@ -200,7 +200,7 @@ final class WatchStreamTest {
 
         Events(String query, String... headers) throws IOException {
             String more = headers.length == 0 ? "" : String.join("\r\n", headers) + "\r\n";
-            socket = http.open("GET /api/v1/watch" + query + " HTTP/1.0\r\nHost: nexus\r\n" + more + "\r\n");
+            socket = http.open("GET /api/v1/watch" + query + " HTTP/1.0\r\nHost: localhost\r\n" + more + "\r\n");
             in = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
             StringBuilder lines = new StringBuilder();
             String line = in.readLine();

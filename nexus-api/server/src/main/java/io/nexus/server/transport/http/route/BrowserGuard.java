@@ -1,10 +1,9 @@
 package io.nexus.server.transport.http.route;
 
+import io.nexus.server.access.HostNames;
 import io.nexus.cluster.error.Problem;
-import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Reason;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,11 +24,9 @@ public final class BrowserGuard {
     /** Returns the refusal of a request with this method and these Host, Origin and Sec-Fetch-Site headers, or null. */
     public @Nullable Problem check(
             String method, @Nullable String host, @Nullable String origin, @Nullable String fetchSite) {
-        if (host != null && !allowedHosts.isEmpty() && !isAllowed(nameOf(host))) {
-            return Problem.of(
-                    Reason.PERMISSION_DENIED,
-                    "The host name %s is not listed in security.allowed_hosts.",
-                    nameOf(host));
+        Problem foreignHost = allowedHosts.isEmpty() ? null : HostNames.refusal(host, allowedHosts);
+        if (foreignHost != null) {
+            return foreignHost;
         }
         if (method.equals("GET") || method.equals("HEAD")) {
             return null;
@@ -44,22 +41,6 @@ public final class BrowserGuard {
                         Reason.PERMISSION_DENIED,
                         "This node refuses writes from other web sites. The request's Origin is %s.",
                         origin == null ? "not given" : origin);
-    }
-
-    /** An IP address or localhost cannot be rebound to this node by another site's DNS server. */
-    private boolean isAllowed(String name) {
-        return allowedHosts.contains(name)
-                || name.equals("localhost")
-                || AddressText.parseAddress(name).isOk();
-    }
-
-    private static String nameOf(String host) {
-        int bracket = host.indexOf(']');
-        int colon = host.indexOf(':');
-        String name = host.startsWith("[") && bracket > 0
-                ? host.substring(1, bracket)
-                : colon < 0 ? host : host.substring(0, colon);
-        return (name.endsWith(".") ? name.substring(0, name.length() - 1) : name).toLowerCase(Locale.ROOT);
     }
 
     private static boolean isOriginOf(String origin, String host) {

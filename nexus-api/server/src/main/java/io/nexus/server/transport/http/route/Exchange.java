@@ -113,6 +113,11 @@ public final class Exchange {
         return admission.credential();
     }
 
+    /** Returns whether the caller may see everything without a credential. */
+    boolean needsNoCredential() {
+        return settings.access().needsNoCredential(context);
+    }
+
     /** Throws if the caller's credential has expired or was revoked since the request began. */
     void requireValidCredential() {
         Problem lapse = admission.recheck();

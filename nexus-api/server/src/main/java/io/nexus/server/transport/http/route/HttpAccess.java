@@ -66,6 +66,11 @@ public final class HttpAccess {
         return admit(ServletContextRequest.getServletContextRequest(context.req()), operation);
     }
 
+    /** Returns whether the caller may see everything without a credential. */
+    boolean needsNoCredential(Context context) {
+        return access.needsNoCredential(new HttpRequest(ServletContextRequest.getServletContextRequest(context.req())));
+    }
+
     /** Reports the result of a routed request to the audit log. */
     public static void finish(Context context) {
         Admission admission = context.attribute(ADMISSION_ATTRIBUTE);
@@ -110,6 +115,16 @@ public final class HttpAccess {
             return request.getConnectionMetaData().getRemoteSocketAddress() instanceof InetSocketAddress remote
                     ? remote.getAddress()
                     : new InetSocketAddress(0).getAddress();
+        }
+
+        @Override
+        public @Nullable String authority() {
+            return request.getHeaders().get(HttpHeader.HOST);
+        }
+
+        @Override
+        public boolean isForwarded() {
+            return FORWARDING_HEADERS.stream().anyMatch(request.getHeaders()::contains);
         }
     }
 }

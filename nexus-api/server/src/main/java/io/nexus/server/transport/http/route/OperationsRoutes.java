@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.nexus.cluster.membership.placement.ReplicaReconciler;
 import io.nexus.cluster.metrics.Meters;
 import io.nexus.cluster.metrics.PrometheusText;
-import io.nexus.server.config.SecurityConfig.Authentication;
+import io.nexus.server.access.MembershipIds;
 import io.nexus.server.mapping.ClusterMapper;
 import io.nexus.server.mapping.ProtoJson;
 import io.nexus.server.service.cluster.ClusterService;
@@ -15,11 +15,9 @@ import java.util.List;
 /** Serves health, readiness, cluster status and metrics. The data comes from this node's memory and needs no quorum. */
 public final class OperationsRoutes {
     private final ClusterService cluster;
-    private final Authentication authentication;
     private final Meters meters;
 
-    public OperationsRoutes(ClusterService cluster, Authentication authentication, Meters meters) {
-        this.authentication = authentication;
+    public OperationsRoutes(ClusterService cluster, Meters meters) {
         this.cluster = cluster;
         this.meters = meters;
     }
@@ -59,8 +57,13 @@ public final class OperationsRoutes {
 
     private static void probe(Exchange exchange, String name, List<String> reasons) {
         ObjectNode json = JsonNodeFactory.instance.objectNode().put(name, reasons.isEmpty());
-        reasons.forEach(json.putArray("reasons")::add);
+        addReasons(exchange, json, reasons);
         exchange.json(reasons.isEmpty() ? 200 : 503, json);
+    }
+
+    private static void addReasons(Exchange exchange, ObjectNode json, List<String> reasons) {
+        ArrayNode list = json.putArray("reasons");
+        reasons.forEach(reason -> list.add(exchange.needsNoCredential() ? reason : MembershipIds.abbreviate(reason)));
     }
 
     /** This route needs no credentials, so it names no entry and no server. */
@@ -74,11 +77,10 @@ public final class OperationsRoutes {
         List<String> reasons = cluster.readiness().reasons();
         ObjectNode json = JsonNodeFactory.instance.objectNode().put("ready", reasons.isEmpty());
         json.put("writable", cluster.readiness().writable());
-        ArrayNode list = json.putArray("reasons");
-        reasons.forEach(list::add);
+        addReasons(exchange, json, reasons);
         ArrayNode warnings = json.putArray("warnings");
         // This route needs no credentials, and a warning may name pools, addresses or weaknesses.
-        if (authentication != Authentication.REQUIRE) {
+        if (exchange.needsNoCredential()) {
             cluster.readiness().warnings().forEach(warning -> warnings.add(warning.message()));
         }
         exchange.json(reasons.isEmpty() ? 200 : 503, json);
