@@ -167,6 +167,7 @@ class SecurityMigrationSystemTest {
         for (NodeProcess node : cluster.nodes()) {
             assertThat(Files.readString(node.log())).doesNotContain(keys).doesNotContain("PRIVATE KEY");
             audit.append(Files.readString(node.dir().resolve("data/audit/audit.log")));
+            audit.append(Files.readString(node.dir().resolve("data/audit/audit.log.anonymous")));
         }
         assertThat(audit.toString())
                 .contains("bng-1", "portal", "UNAUTHENTICATED")

@@ -68,8 +68,12 @@ public final class AccessControl {
     public AccessControl(SecurityConfig config, Dependencies dependencies) {
         this.config = config;
         this.dependencies = dependencies;
-        this.authenticator =
-                new Authenticator(config, dependencies.credentials(), dependencies.isTrusted(), dependencies.clock(), dependencies.advice());
+        this.authenticator = new Authenticator(
+                config,
+                dependencies.credentials(),
+                dependencies.isTrusted(),
+                dependencies.clock(),
+                dependencies.advice());
     }
 
     /** Sets the check that precedes authentication, and that ends open streams. Public operations are exempt. */
@@ -360,12 +364,17 @@ public final class AccessControl {
                 // Anyone can call a public operation, so its failures must not be able to flood the log.
                 boolean isFloodable =
                         isRefused || (rule.permission() == Permission.PUBLIC && !result.equals(AuditEvent.OK));
-                // Long request fields would let a sender without a valid credential rotate the log within minutes.
+                AuditLog.Category category = !isFloodable
+                        ? AuditLog.Category.OPERATION
+                        : credential == null || identity.refusal() != null
+                                ? AuditLog.Category.ANONYMOUS_REFUSAL
+                                : AuditLog.Category.REFUSAL;
+                // Long request fields would let a sender without a valid credential rotate its file within minutes.
                 boolean omitsDetails = isFloodable && (credential == null || isUnauthenticated);
                 dependencies
                         .auditLog()
                         .record(
-                                isFloodable,
+                                category,
                                 () -> new AuditEvent(
                                         credential == null ? ANONYMOUS : credential.name(),
                                         credential == null

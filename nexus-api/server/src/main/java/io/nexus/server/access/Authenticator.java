@@ -143,9 +143,7 @@ final class Authenticator {
         }
         // The status page asks for a key when it gets 401, and must be able to do so in a cluster without a quorum.
         return new Result(
-                null,
-                null,
-                state == State.CATCHING_UP ? unlessOutdated(missing, state) : unauthenticated(missing));
+                null, null, state == State.CATCHING_UP ? unlessOutdated(missing, state) : unauthenticated(missing));
     }
 
     /** Returns whether this node would serve the sender every operation even without a credential. */

@@ -23,9 +23,7 @@ public final class HostNames {
             return null;
         }
         String name = nameOf(authority);
-        return allowedHosts.contains(name)
-                        || name.equals("localhost")
-                        || InetAddresses.isInetAddress(name)
+        return allowedHosts.contains(name) || name.equals("localhost") || InetAddresses.isInetAddress(name)
                 ? null
                 : Problem.of(
                         Reason.PERMISSION_DENIED,

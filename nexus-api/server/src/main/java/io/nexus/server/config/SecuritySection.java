@@ -53,8 +53,8 @@ final class SecuritySection {
         TlsSettings tls = tls();
         List<String> adminKeyHashes = lowerCase(ConfigKey.ADMIN_KEY_HASHES);
         boolean isSecured = tls != null || !adminKeyHashes.isEmpty();
-        Authentication authentication =
-                choice(ConfigKey.AUTH, Authentication.class, isSecured ? Authentication.REQUIRE : Authentication.LOOPBACK);
+        Authentication authentication = choice(
+                ConfigKey.AUTH, Authentication.class, isSecured ? Authentication.REQUIRE : Authentication.LOOPBACK);
         return new SecurityConfig(
                 tls,
                 authentication,
@@ -83,7 +83,8 @@ final class SecuritySection {
     }
 
     private SecurityConfig.@Nullable AuditLog auditLog(Authentication authentication) {
-        if (!isSet(ConfigKey.AUDIT_LOG) && (authentication == Authentication.OFF || authentication == Authentication.LOOPBACK)) {
+        if (!isSet(ConfigKey.AUDIT_LOG)
+                && (authentication == Authentication.OFF || authentication == Authentication.LOOPBACK)) {
             return null;
         }
         return new SecurityConfig.AuditLog(

@@ -96,7 +96,9 @@ public final class SharedSettings {
             case CLIENT_TLS -> tls == null ? "off" : tls.clientMode();
             // Only the value auto selects the mode LOOPBACK.
             case AUTH ->
-                security.authentication() == SecurityConfig.Authentication.LOOPBACK ? "auto" : security.authentication();
+                security.authentication() == SecurityConfig.Authentication.LOOPBACK
+                        ? "auto"
+                        : security.authentication();
             case ADMIN_KEY_HASHES -> fingerprint(security.adminKeyHashes());
             case RATE_LIMIT -> security.rateLimit();
             case REVOCATION_WINDOW -> security.revocationWindow();

@@ -1,10 +1,10 @@
 package io.nexus.server.node;
 
-import io.nexus.server.access.MembershipIds;
 import io.nexus.api.v1.ClusterServiceGrpc;
 import io.nexus.cluster.error.Problem;
 import io.nexus.cluster.membership.identity.FormerMembership;
 import io.nexus.server.access.AccessControl;
+import io.nexus.server.access.MembershipIds;
 import io.nexus.statemachine.model.Reason;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,5 @@
 package io.nexus.server.node;
 
-import io.nexus.server.config.SecurityConfig;
 import io.nexus.cluster.common.concurrent.ShutdownSequence;
 import io.nexus.cluster.membership.ClusterThreads;
 import io.nexus.cluster.membership.ClusterView;
@@ -28,6 +27,7 @@ import io.nexus.server.admin.recovery.replay.RecoveryFiles;
 import io.nexus.server.admin.verify.AuditEndpoint;
 import io.nexus.server.config.HostPort;
 import io.nexus.server.config.RadiusClientsReloader;
+import io.nexus.server.config.SecurityConfig;
 import io.nexus.server.radius.DroppedReports;
 import io.nexus.server.radius.transport.codec.AttributeDictionary;
 import io.nexus.server.service.CommandIds;

@@ -1,6 +1,5 @@
 package io.nexus.server.node;
 
-import io.nexus.server.access.RemoteAccessAdvice;
 import io.nexus.cluster.membership.PeerAddresses;
 import io.nexus.cluster.membership.bootstrap.BootstrapConfig;
 import io.nexus.cluster.membership.clock.ClockGuard;
@@ -13,6 +12,7 @@ import io.nexus.cluster.membership.ring.ReplicationFactor;
 import io.nexus.cluster.raft.group.RatisSettings;
 import io.nexus.cluster.replication.records.RecordSettings;
 import io.nexus.cluster.tls.NodeTls;
+import io.nexus.server.access.RemoteAccessAdvice;
 import io.nexus.server.config.HostPort;
 import io.nexus.server.config.NodeConfig;
 import io.nexus.server.transport.grpc.GrpcServer;

@@ -75,7 +75,7 @@ final class PeerTlsSetup {
 
     static RefusalListener auditTo(AuditLog log) {
         return (port, subject, source, reason) -> log.record(
-                true,
+                subject.isEmpty() ? AuditLog.Category.ANONYMOUS_REFUSAL : AuditLog.Category.REFUSAL,
                 () -> new AuditEvent(
                         subject.isEmpty() ? "anonymous" : subject,
                         "",

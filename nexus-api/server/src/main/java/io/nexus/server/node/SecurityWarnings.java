@@ -25,12 +25,13 @@ final class SecurityWarnings {
         boolean isAuthOff = security.authentication() == SecurityConfig.Authentication.OFF;
         List<String> warnings = new ArrayList<>();
         if (security.authentication() == SecurityConfig.Authentication.LOOPBACK && isExposed) {
-            warnings.add("this node listens beyond loopback without TLS, so its traffic is unprotected, and it serves other"
-                    + " machines only if they have a credential"
-                    + access.recentAnonymousCall()
-                            .map(call -> "; it has refused " + call)
-                            .orElse("")
-                    + MANUAL);
+            warnings.add(
+                    "this node listens beyond loopback without TLS, so its traffic is unprotected, and it serves other"
+                            + " machines only if they have a credential"
+                            + access.recentAnonymousCall()
+                                    .map(call -> "; it has refused " + call)
+                                    .orElse("")
+                            + MANUAL);
         } else if (tls == null && isExposed) {
             warnings.add((isAuthOff
                             ? "this node listens beyond loopback without TLS or authentication, so anyone who reaches it can read and release every address"

@@ -5,12 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.nexus.server.config.HostPort;
 import io.nexus.cluster.common.ApiKeys;
 import io.nexus.cluster.metrics.Meters;
 import io.nexus.cluster.metrics.MetricNames;
 import io.nexus.cluster.tls.CertificateAuthority;
 import io.nexus.server.access.AccessControl.Admission;
+import io.nexus.server.config.HostPort;
 import io.nexus.server.config.SecurityConfig;
 import io.nexus.server.config.SecurityConfig.Authentication;
 import io.nexus.server.service.access.CredentialReplica.State;
@@ -65,7 +65,7 @@ class AccessControlTest {
                         () -> now,
                         AuditLog.open(null, "n1", () -> now, meters),
                         meters,
- new RemoteAccessAdvice(new HostPort("", 9000))));
+                        new RemoteAccessAdvice(new HostPort("", 9000))));
     }
 
     private AccessControl required() throws IOException {
@@ -87,12 +87,16 @@ class AccessControlTest {
             }
 
             @Override
- public String authority() { return "nexus.example"; }
+            public String authority() {
+                return "nexus.example";
+            }
 
- @Override
- public boolean isForwarded() { return false; }
+            @Override
+            public boolean isForwarded() {
+                return false;
+            }
 
- @Override
+            @Override
             public InetAddress source() {
                 return address;
             }

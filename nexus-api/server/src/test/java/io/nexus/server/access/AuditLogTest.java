@@ -12,8 +12,12 @@ import io.nexus.api.v1.PutIspRequest;
 import io.nexus.cluster.common.ApiKeys;
 import io.nexus.cluster.metrics.Meters;
 import io.nexus.cluster.metrics.MetricNames;
+import io.nexus.server.access.AuditLog.Category;
 import io.nexus.server.config.SecurityConfig;
+import io.nexus.statemachine.model.Credential;
+import io.nexus.statemachine.model.Role;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -46,7 +50,7 @@ class AuditLogTest {
         Path file = dir.resolve("logs/audit.log");
         String key = ApiKeys.generate();
         try (AuditLog log = open(file, 1 << 20)) {
-            log.record(false, () -> event("a\"\n{" + key + " ö" + "x".repeat(5_000)));
+            log.record(Category.OPERATION, () -> event("a\"\n{" + key + " ö" + "x".repeat(5_000)));
         }
         List<String> lines = Files.readAllLines(file);
         assertThat(lines).hasSize(1);
@@ -61,9 +65,10 @@ class AuditLogTest {
     void rotation_keepsTheNewestLinesInOrder() throws IOException {
         Path file = dir.resolve("audit.log");
         try (AuditLog log = open(file, 1)) {
-            Stream.of("a", "b", "c", "d").forEach(id -> log.record(false, () -> event(id)));
+            Stream.of("a", "b", "c", "d").forEach(id -> log.record(Category.OPERATION, () -> event(id)));
         }
-        assertThat(dir.toFile().list()).containsExactlyInAnyOrder("audit.log", "audit.log.1", "audit.log.2");
+        assertThat(dir.toFile().list())
+                .containsExactlyInAnyOrder("audit.log", "audit.log.1", "audit.log.2", "audit.log.anonymous");
         assertThat(dir.resolve("audit.log.2")).content().contains("\"id\":\"b\"");
         assertThat(file).content().contains("\"id\":\"d\"");
     }
@@ -73,9 +78,9 @@ class AuditLogTest {
         Path file = dir.resolve("audit.log");
         try (AuditLog log = open(file, 1 << 24)) {
             for (int i = 0; i < 20_000; i++) {
-                log.record(true, () -> event("refused"));
+                log.record(Category.REFUSAL, () -> event("refused"));
             }
-            log.record(false, () -> event("change"));
+            log.record(Category.OPERATION, () -> event("change"));
         }
         List<String> lines = Files.readAllLines(file);
         long reported = 0;
@@ -90,17 +95,48 @@ class AuditLogTest {
     }
 
     @Test
+    void refusalsOfCallersWithoutAValidCredential_displaceNoOtherLine() throws IOException {
+        Path file = dir.resolve("audit.log");
+        TestAccess stored = new TestAccess();
+        String reader = stored.key("noc", Role.READER, Credential.Limits.NONE);
+        String revoked = stored.key("former", Role.ADMIN, Credential.Limits.NONE);
+        stored.revoke("former");
+        try (AuditLog log = open(file, 1_000)) {
+            AccessControl access = stored.control(SecurityConfig.Authentication.REQUIRE, List.of(), log);
+            log.record(Category.OPERATION, () -> event("change"));
+            for (int i = 0; i < 1_000; i++) {
+                Stream.of(null, ApiKeys.generate(), revoked).forEach(key -> createPoolAndFail(access, key));
+            }
+            createPoolAndFail(access, reader);
+        }
+        assertThat(Files.readAllLines(file))
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("change"),
+                        line -> assertThat(line).contains("noc", "PERMISSION_DENIED"));
+        assertThat(dir.toFile().list())
+                .containsExactlyInAnyOrder("audit.log", "audit.log.anonymous", "audit.log.anonymous.1");
+        assertThat(dir.resolve("audit.log.anonymous")).content().contains("UNAUTHENTICATED");
+    }
+
+    private static void createPoolAndFail(AccessControl access, String key) {
+        AccessControl.Admission admission = access.admit(
+                "POST /api/v1/pools",
+                new TestAccess.Request(InetAddress.getLoopbackAddress(), "localhost", false, key));
+        admission.finish(admission.refusal().reason().name(), Map::of);
+    }
+
+    @Test
     void writeError_isAWarning_untilAWriteSucceeds() throws IOException {
         Path file = dir.resolve("audit.log");
         try (AuditLog log = open(file, 1 << 20)) {
             Files.delete(file);
             Files.createDirectory(file);
             assertThatThrownBy(() -> open(file, 1)).hasMessageContaining("security.audit_log");
-            log.record(false, () -> event("lost"));
+            log.record(Category.OPERATION, () -> event("lost"));
             await().until(() -> log.warning().isPresent());
 
             Files.delete(file);
-            log.record(false, () -> event("kept"));
+            log.record(Category.OPERATION, () -> event("kept"));
             await().until(() -> log.warning().isEmpty());
         }
         assertThat(file).content().contains("kept", "\"dropped_before\":1");

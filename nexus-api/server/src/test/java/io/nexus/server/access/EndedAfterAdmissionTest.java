@@ -106,12 +106,16 @@ final class EndedAfterAdmissionTest {
                     }
 
                     @Override
- public String authority() { return "nexus.example"; }
+                    public String authority() {
+                        return "nexus.example";
+                    }
 
- @Override
- public boolean isForwarded() { return false; }
+                    @Override
+                    public boolean isForwarded() {
+                        return false;
+                    }
 
- @Override
+                    @Override
                     public InetAddress source() {
                         return InetAddress.getLoopbackAddress();
                     }

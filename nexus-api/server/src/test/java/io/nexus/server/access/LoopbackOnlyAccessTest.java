@@ -5,17 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.cluster.error.Problem;
 import io.nexus.cluster.metrics.Meters;
 import io.nexus.cluster.metrics.MetricNames;
+import io.nexus.server.access.TestAccess.Request;
 import io.nexus.server.config.HostPort;
-import io.nexus.server.config.SecurityConfig;
 import io.nexus.server.config.SecurityConfig.Authentication;
-import io.nexus.server.service.access.Scope;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.Role;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -34,32 +31,9 @@ class LoopbackOnlyAccessTest {
 
     LoopbackOnlyAccessTest() throws IOException {}
 
-    private record Request(InetAddress source, String authority, boolean isForwarded, String key)
-            implements ClientRequest {
-        @Override
-        public String header(CredentialHeader header) {
-            return header == CredentialHeader.X_API_KEY ? key : null;
-        }
-
-        @Override
-        public X509Certificate[] certificates() {
-            return null;
-        }
-    }
-
     private AccessControl control(Authentication mode, List<String> allowedHosts) throws IOException {
-        Meters meters = new Meters(MetricNames.base());
-        return new AccessControl(
-                new SecurityConfig(null, mode, List.of(), allowedHosts, 0, Duration.ofHours(1), null),
-                new AccessControl.Dependencies(
-                        stored,
-                        limits -> Scope.ALL,
-                        TestAccess.withoutPools(),
-                        chain -> true,
-                        InstantSource.system(),
-                        AuditLog.open(null, "n1", InstantSource.system(), meters),
-                        meters,
-                        new RemoteAccessAdvice(new HostPort("", 9000))));
+        return stored.control(
+                mode, allowedHosts, AuditLog.open(null, "n1", InstantSource.system(), new Meters(MetricNames.base())));
     }
 
     private static InetAddress address(String literal) throws IOException {
@@ -110,7 +84,8 @@ class LoopbackOnlyAccessTest {
     @Test
     void listedHostName_isServedFromLoopbackOnly() throws IOException {
         AccessControl listing = control(Authentication.LOOPBACK, List.of("nexus.example"));
-        assertThat(listing.admit(LIST, request("127.0.0.1", "nexus.example:9001")).refusal())
+        assertThat(listing.admit(LIST, request("127.0.0.1", "nexus.example:9001"))
+                        .refusal())
                 .isNull();
         assertThat(listing.admit(LIST, request(REMOTE, "nexus.example:9001")).refusal())
                 .isNotNull();

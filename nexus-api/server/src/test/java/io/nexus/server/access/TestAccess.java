@@ -1,9 +1,10 @@
 package io.nexus.server.access;
 
-import io.nexus.server.config.HostPort;
 import io.nexus.cluster.common.ApiKeys;
 import io.nexus.cluster.metrics.Meters;
+import io.nexus.cluster.metrics.MetricNames;
 import io.nexus.cluster.raft.CommandRouter;
+import io.nexus.server.config.HostPort;
 import io.nexus.server.config.SecurityConfig;
 import io.nexus.server.service.CommandIds;
 import io.nexus.server.service.access.CallContextFactories;
@@ -18,6 +19,8 @@ import io.nexus.statemachine.rows.NexusIndexRule;
 import io.nexus.statemachine.storage.InMemoryNodeStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -53,10 +56,38 @@ public final class TestAccess implements CredentialReplica {
                             InstantSource.system(),
                             AuditLog.open(null, "test", InstantSource.system(), meters),
                             meters,
- new RemoteAccessAdvice(new HostPort("", 9000))));
+                            new RemoteAccessAdvice(new HostPort("", 9000))));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** A request with an API key, or with no credential if the key is null. */
+    record Request(InetAddress source, String authority, boolean isForwarded, String key) implements ClientRequest {
+        @Override
+        public String header(CredentialHeader header) {
+            return header == CredentialHeader.X_API_KEY ? key : null;
+        }
+
+        @Override
+        public X509Certificate[] certificates() {
+            return null;
+        }
+    }
+
+    /** Returns the access control of a node without pools. */
+    AccessControl control(SecurityConfig.Authentication mode, List<String> allowedHosts, AuditLog log) {
+        return new AccessControl(
+                new SecurityConfig(null, mode, List.of(), allowedHosts, 0, Duration.ofHours(1), null),
+                new AccessControl.Dependencies(
+                        this,
+                        limits -> Scope.ALL,
+                        withoutPools(),
+                        chain -> true,
+                        InstantSource.system(),
+                        log,
+                        new Meters(MetricNames.base()),
+                        new RemoteAccessAdvice(new HostPort("", 9000))));
     }
 
     /** Returns a factory of contexts in which no pool exists. */

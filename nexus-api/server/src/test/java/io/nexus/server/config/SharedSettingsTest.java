@@ -13,7 +13,8 @@ final class SharedSettingsTest {
     void of_ignoresSpellingAndPerNodeSettings() {
         assertThat(settings(Map.of("NEXUS_PEER_TTL", "60s", "NEXUS_REPLICATION", "3", "NEXUS_PEER_ID", "n1")))
                 .containsEntry("clset.peer_ttl", "1m")
-                .isEqualTo(settings(Map.of("NEXUS_PEER_TTL", "1m", "NEXUS_STORE_MEMORY", "1GiB", "NEXUS_AUTH", "auto")));
+                .isEqualTo(
+                        settings(Map.of("NEXUS_PEER_TTL", "1m", "NEXUS_STORE_MEMORY", "1GiB", "NEXUS_AUTH", "auto")));
     }
 
     @Test

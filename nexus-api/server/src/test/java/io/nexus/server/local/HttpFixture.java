@@ -161,7 +161,8 @@ public final class HttpFixture implements AutoCloseable {
     }
 
     public String rawGet(String path) {
-        return raw("GET " + path + " HTTP/1.1\r\nHost: localhost\r\nAccept-Encoding: gzip\r\nConnection: close\r\n\r\n");
+        return raw(
+                "GET " + path + " HTTP/1.1\r\nHost: localhost\r\nAccept-Encoding: gzip\r\nConnection: close\r\n\r\n");
     }
 
     public void pool(String id, String cidr, String... more) {

@@ -56,7 +56,15 @@ class UnsecuredUpgradeCheckTest {
     void onlyAValidNetworkCredential_isARemedy() {
         assertThatCode(start(5, REMOTE_HOSTS, network(0, 0))).doesNotThrowAnyException();
         Credential key = new Credential(
-                "bng", Credential.Kind.API_KEY, List.of(ApiKeys.hash("key")), Role.BNG, Credential.Limits.NONE, 0, 1, 0, 0);
+                "bng",
+                Credential.Kind.API_KEY,
+                List.of(ApiKeys.hash("key")),
+                Role.BNG,
+                Credential.Limits.NONE,
+                0,
+                1,
+                0,
+                0);
         Stream.of(key, network(NOW - 1, 0), network(0, NOW - 1))
                 .forEach(useless ->
                         assertThatThrownBy(start(0, REMOTE_HOSTS, useless)).isInstanceOf(DataDirectoryException.class));

@@ -136,8 +136,8 @@ final class BlockKeysHttpTest {
         private String token = "";
 
         Events(String query) throws IOException {
-            socket = isps.http.open("GET /api/v1/watch?" + query + " HTTP/1.0\r\nHost: localhost\r\nAuthorization: Bearer "
-                    + isps.key + "\r\n\r\n");
+            socket = isps.http.open("GET /api/v1/watch?" + query
+                    + " HTTP/1.0\r\nHost: localhost\r\nAuthorization: Bearer " + isps.key + "\r\n\r\n");
             in = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
             assertThat(in.readLine()).contains(" 200 ");
         }

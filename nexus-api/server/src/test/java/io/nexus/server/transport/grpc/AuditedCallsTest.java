@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.nexus.server.access.RemoteAccessAdvice;
-import io.nexus.server.config.HostPort;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -22,7 +20,9 @@ import io.nexus.cluster.metrics.Meters;
 import io.nexus.cluster.metrics.MetricNames;
 import io.nexus.server.access.AccessControl;
 import io.nexus.server.access.AuditLog;
+import io.nexus.server.access.RemoteAccessAdvice;
 import io.nexus.server.access.TestAccess;
+import io.nexus.server.config.HostPort;
 import io.nexus.server.config.SecurityConfig;
 import io.nexus.server.service.access.Scope;
 import io.nexus.statemachine.model.Credential.Limits;
@@ -84,7 +84,7 @@ final class AuditedCallsTest {
                         InstantSource.system(),
                         log,
                         meters,
- new RemoteAccessAdvice(new HostPort("", 9000))));
+                        new RemoteAccessAdvice(new HostPort("", 9000))));
         Duration deadline = Duration.ofSeconds(30);
         server = new GrpcServer(
                 new GrpcServer.Settings(

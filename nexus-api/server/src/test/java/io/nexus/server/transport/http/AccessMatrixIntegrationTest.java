@@ -463,13 +463,14 @@ class AccessMatrixIntegrationTest {
 
     @Test
     void auditLog_takesNoRequestFieldsFromAnUnknownCaller() throws Exception {
-        long before = Files.size(dir.resolve("audit.log"));
+        long before = Files.size(dir.resolve("audit.log.anonymous"));
         await().until(() -> {
             probe.send("GET", "/api/v1/history/192.0.2.1?name=padding", "", null);
-            return Files.readString(dir.resolve("audit.log")).indexOf("GET /api/v1/history/", (int) before) >= 0;
+            return Files.readString(dir.resolve("audit.log.anonymous")).indexOf("GET /api/v1/history/", (int) before)
+                    >= 0;
         });
 
-        assertThat(dir.resolve("audit.log")).content().doesNotContain("padding");
+        assertThat(dir.resolve("audit.log.anonymous")).content().doesNotContain("padding");
     }
 
     @Test

@@ -173,8 +173,8 @@ final class BadRequestHttpTest {
         List<Socket> stalled = new ArrayList<>();
         try {
             for (int i = 0; i < 30; i++) {
-                stalled.add(nexus.open(
-                        "POST /allocate HTTP/1.1\r\nHost: localhost\r\nContent-Length: 50000\r\n\r\n" + " ".repeat(sent)));
+                stalled.add(nexus.open("POST /allocate HTTP/1.1\r\nHost: localhost\r\nContent-Length: 50000\r\n\r\n"
+                        + " ".repeat(sent)));
             }
             for (int i = 0; i < 20; i++) {
                 assertThat(nexus.get("/health").status()).isEqualTo(200);

@@ -304,8 +304,8 @@ final class HttpContractIntegrationTest {
     private static String raw(int node, String path) {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port(node))) {
             socket.setSoTimeout(20_000);
-            String request =
-                    "GET " + path + " HTTP/1.1\r\nHost: localhost\r\nAccept-Encoding: gzip\r\nConnection: close\r\n\r\n";
+            String request = "GET " + path
+                    + " HTTP/1.1\r\nHost: localhost\r\nAccept-Encoding: gzip\r\nConnection: close\r\n\r\n";
             socket.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
             ByteArrayOutputStream answer = new ByteArrayOutputStream();
             socket.getInputStream().transferTo(answer);

@@ -1,7 +1,7 @@
 package io.nexus.server.transport.http.route;
 
-import io.nexus.server.access.HostNames;
 import io.nexus.cluster.error.Problem;
+import io.nexus.server.access.HostNames;
 import io.nexus.statemachine.model.Reason;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
