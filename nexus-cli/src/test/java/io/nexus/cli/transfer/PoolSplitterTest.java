@@ -183,23 +183,20 @@ class PoolSplitterTest {
     }
 
     @Test
-    void updateAfterTheMarkerIsDeleted_undoesTheSplitAndStays() throws IOException {
+    void updateAfterTheMarkerIsDeleted_isRefused_andTheJournalFinishesTheSplit() throws IOException {
         String id = "pool-10-14-0-0";
         PoolSplit split = plan(id, importGuess(14));
         try (ImportReceipts written = new ImportReceipts(receipts)) {
             SplitRun run = new SplitRun(client, split, written);
             assertThat(run.start() && run.emptySource()).isTrue();
             nexus.ok("pool delete " + SplitMarks.MARKER);
-            nexus.ok("pool update " + id + " --exclude 10.14.0.4/31");
+            assertFenced(send("PATCH", "pools/" + id, "{'draining':false,'on_request':[]}"));
             run.deleteSourceIfUnchanged();
-            assertThat(run.finish()).isFalse();
+            assertThat(run.finish()).isTrue();
         }
 
-        PoolRows rows = PoolRows.read(client, id);
-        assertThat(rows.allocations()).hasSize(2);
-        assertThat(rows.reservations()).hasSize(1);
-        assertThat(new ImportPoolReader(client, List.of()).pool(id).getSpec().getExclusionsList())
-                .hasSize(split.source().getExclusionsCount() + 1);
+        assertThat(PoolRows.read(client, id + "-1").allocations()).hasSize(1);
+        assertThat(PoolRows.read(client, id + "-2").allocations()).hasSize(1);
     }
 
     @Test
@@ -272,13 +269,11 @@ class PoolSplitterTest {
     }
 
     @Test
-    void importWithoutTheJournal_opensNoClosedPool() throws IOException {
+    void withoutTheJournal_aClosedPoolCanOnlyBeReplaced() throws IOException {
         String id = "pool-10-18-0-0";
         String user = "%s Cleartext-Password := \"made-up\"\n\tFramed-IP-Address = 10.18.0.%d\n";
-        importFile(
-                ExitCode.OK,
-                " --apply",
-                user.formatted("kim", 2) + user.formatted("lee", 3) + user.formatted("max", 4));
+        String users = user.formatted("kim", 2) + user.formatted("lee", 3) + user.formatted("max", 4);
+        importFile(ExitCode.OK, " --apply", users);
         String bounds = "/ip pool\nadd name=homes18 ranges=10.18.0.2-10.18.0.3\nadd name=shops18 ranges=10.18.0.4\n";
         PoolSplit split = plan(id, bounds);
         try (ImportReceipts written = new ImportReceipts(receipts)) {
@@ -291,10 +286,22 @@ class PoolSplitterTest {
         assertThat(importFile(ExitCode.REFUSED, "", bounds)).contains("other receipts");
         nexus.ok("pool delete " + SplitMarks.MARKER);
         importFile(ExitCode.OK, " --apply", bounds);
+        assertFenced(send("PATCH", "pools/" + id + "-1", "{'on_request':[]}"));
+        assertFenced(send("PATCH", "pools/" + id + "-1", "{'on_request':[],'metadata':{}}"));
 
+        assertAddressIsFenced(id + "-1", "10.18.0.2");
         assertThat(send("POST", "allocations", "{'pool_id':'" + id + "-1','subscriber_id':'eve'}")
                         .body())
                 .contains("POOL_EXHAUSTED");
+
+        for (String group : PoolSplitter.groups(client).keySet()) {
+            if (group.endsWith("18")) {
+                client.catalogue().deleteGroup(group).join();
+            }
+        }
+        split.pieces().forEach(piece -> nexus.ok("pool delete " + piece.getId()));
+        importFile(ExitCode.OK, " --apply", users);
+        assertThat(staticLogin("eve", "10.18.0.2").body()).contains("ADDRESS_TAKEN");
     }
 
     @Test

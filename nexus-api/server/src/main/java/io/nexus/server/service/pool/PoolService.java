@@ -255,7 +255,7 @@ public final class PoolService {
             CallContext context) {
         CompletableFuture<PoolEntry> current = context.resolver()
                 .fetchPool("id", id, context.deadlineNanos())
-                .thenCompose(entry -> SplitFence.requireUpdatable(entry, idempotency, context));
+                .thenApply(entry -> SplitFence.requireOpen(entry, idempotency, context));
         return current.thenCompose(entry -> {
             PoolSpec wanted = PoolUpdateValidator.apply(entry.spec(), change);
             PoolGrants.require(context.scope().limits(), entry.spec(), wanted);

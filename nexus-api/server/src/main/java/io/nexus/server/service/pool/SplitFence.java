@@ -1,6 +1,5 @@
 package io.nexus.server.service.pool;
 
-import io.nexus.cluster.common.concurrent.Futures;
 import io.nexus.cluster.error.Problem;
 import io.nexus.server.service.Idempotency;
 import io.nexus.server.service.access.CallContext;
@@ -12,7 +11,6 @@ import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.SplitMarks;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Refuses, with a retryable error, the requests that could take an address or be lost during a {@linkplain SplitMarks split}.
@@ -41,10 +39,16 @@ public final class SplitFence {
         }
     }
 
-    /** Returns the pool, or throws if it is closed to the request. */
+    /**
+     * Returns the pool, or throws if it is closed to the request. That holds even after an operator has deleted the
+     * marker, because only the split's journal has the rows and the exclusions that the pool lacks.
+     */
     public static PoolEntry requireOpen(PoolEntry pool, Idempotency request, CallContext context) {
         if (SplitMarks.isClosed(pool.spec()) && !isOwn(request, context)) {
-            throw refusal();
+            throw Problem.of(
+                            Reason.SEGMENT_RECOVERING,
+                            SplitMarks.REFUSAL + " If its journal is lost, see docs/reference/import.md#splitting-a-pool.")
+                    .exception();
         }
         return pool;
     }
@@ -57,20 +61,6 @@ public final class SplitFence {
         if (!isOwn(request, context)) {
             checkAddresses(pool.space(), pool.addresses(), context);
         }
-    }
-
-    /** Fails for a closed pool, unless the meta group's leader confirms that an operator has deleted the marker. */
-    static CompletableFuture<PoolEntry> requireUpdatable(PoolEntry pool, Idempotency request, CallContext context) {
-        if (!SplitMarks.isClosed(pool.spec()) || isOwn(request, context)) {
-            return CompletableFuture.completedFuture(pool);
-        }
-        return Futures.either(
-                Futures.guarded(() -> context.resolver().fetchPool("id", SplitMarks.MARKER, context.deadlineNanos())),
-                marker -> CompletableFuture.failedFuture(refusal()),
-                problem -> problem.reason() == Reason.NO_SUCH_POOL
-                                && context.scope().isUnlimited()
-                        ? CompletableFuture.completedFuture(pool)
-                        : CompletableFuture.failedFuture(refusal()));
     }
 
     private static Map<String, String> marker(CallContext context) {
