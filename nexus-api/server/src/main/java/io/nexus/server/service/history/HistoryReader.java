@@ -1,5 +1,7 @@
 package io.nexus.server.service.history;
 
+import java.util.Objects;
+import java.util.NavigableSet;
 import io.nexus.crdt.Position;
 import io.nexus.server.service.RequestValidator;
 import io.nexus.server.service.directory.PoolDirectory;
@@ -196,6 +198,8 @@ public final class HistoryReader {
         /** Adds the sessions without a lease, and the warnings. Notes overlap, so any later one may reach into the range. */
         void collectNotes(StoreSnapshot rows, List<HistoryEntry> entries, List<HistoryWarning> warnings) {
             List<Doubt> doubts = currentDoubts(rows);
+            byte[] current = rows.get(RowKeys.allocation(pool.instance(), unit));
+            List<Doubt> undated = new ArrayList<>(current == null ? List.of() : listedDoubts(rows, current));
             byte[] startKey = RowKeys.unitNote(pool.instance(), unit, Math.max(0, fromMillis + 1));
             rows.scan(RowKeys.ofUnit(startKey), startKey, (key, value) -> {
                 HistoryNoteRow note = HistoryNoteRow.decode(value);
@@ -208,13 +212,48 @@ public final class HistoryReader {
                 }
                 note.doubts().stream()
                         .filter(doubt -> !lasts || doubt.kind() != Doubt.Kind.SUSPECT)
-                        .forEach(doubts::add);
+                        .forEach(doubt -> (session == null && doubt.kind() == Doubt.Kind.SUSPECT ? undated : doubts).add(doubt));
                 return entries.size() <= 2 * ENTRIES_MAX;
             });
+            doubts.addAll(sincePreviousHolder(rows, undated));
             Doubt.merge(doubts).stream()
                     .filter(doubt -> doubt.overlaps(fromMillis, toMillis))
                     .forEach(
                             doubt -> warnings.add(new HistoryWarning(pool.spec().id(), doubt)));
+        }
+
+        private static List<Doubt> listedDoubts(StoreSnapshot rows, byte[] unitRow) {
+            return Doubt.ofMarks(UnitRow.decode(unitRow)).stream()
+                    .map(listed -> listed.toMillis() > rows.position().clockMillis() ? listed.endingAt(Doubt.OPEN) : listed)
+                    .toList();
+        }
+
+        /**
+         * Moves the start of each period back to the end of the unit's previous entry, or to the beginning if there is
+         * none. A session table or a collision shows that a session uses the address, but not since when. The period
+         * of a suspect address begins at such an end already.
+         */
+        private List<Doubt> sincePreviousHolder(StoreSnapshot rows, List<Doubt> doubts) {
+            if (doubts.isEmpty()) {
+                return doubts;
+            }
+            NavigableSet<Long> ends = new TreeSet<>();
+            long earliest = doubts.stream().mapToLong(Doubt::fromMillis).min().orElseThrow();
+            byte[] firstKey = RowKeys.history(pool.instance(), unit, 0);
+            rows.scan(RowKeys.ofUnit(firstKey), firstKey, (key, value) -> {
+                long end = RowKeys.endedAtMillis(key);
+                if (end <= earliest) {
+                    ends.clear();
+                }
+                ends.add(end);
+                return ends.size() <= ENTRIES_MAX; // An omitted end only makes a period longer.
+            });
+            return doubts.stream()
+                    .map(doubt -> new Doubt(
+                            doubt.kind(),
+                            Objects.requireNonNullElse(ends.floor(doubt.fromMillis()), 0L),
+                            doubt.toMillis()))
+                    .toList();
         }
 
         /** Returns the doubts about the whole pool, and those about an address that is still suspect or in a collision. */
@@ -240,12 +279,7 @@ public final class HistoryReader {
                 doubts.add(new Doubt(Doubt.Kind.SUSPECT, former.endedAtMillis(), end));
             }
             if (current != null) {
-                UnitRow row = UnitRow.decode(current);
-                addSilentClaims(rows, row, doubts);
-                for (Doubt listed : Doubt.ofMarks(row)) {
-                    doubts.add(
-                            listed.toMillis() > rows.position().clockMillis() ? listed.endingAt(Doubt.OPEN) : listed);
-                }
+                addSilentClaims(rows, UnitRow.decode(current), doubts);
             }
             byte[] collisions = CollisionRow.prefix(pool.instance(), unit);
             rows.scan(collisions, collisions, (key, value) -> {

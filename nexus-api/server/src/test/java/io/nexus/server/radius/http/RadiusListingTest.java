@@ -3,6 +3,7 @@ package io.nexus.server.radius.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Instant;
 import io.nexus.api.v1.ListingFinding;
 import io.nexus.api.v1.ListingRequest;
 import io.nexus.api.v1.ListingResponse;
@@ -358,8 +359,37 @@ class RadiusListingTest extends RadiusSessionTestBase {
         assertThat(warnings(FREE)).containsExactly("SUSPECT");
     }
 
+    @Test
+    void history_warnsFromTheEndOfThePreviousHolder_becauseAListingHasNoStartTimes() {
+        RadiusLine ann = line("ann", 1).up();
+        String address = ann.ip();
+        http.cluster.passSeconds(10);
+        Instant duringAnn = now();
+        http.cluster.passSeconds(10);
+        ann.report("Stop");
+        http.cluster.passSeconds(600);
+        Instant beforeListing = now();
+        http.cluster.passSeconds(600);
+
+        new Listing("bng-1").apply("PROTECT", address + " bob", FREE);
+        for (int round = 0; round < 2; round++) { // first with the marks, and then with the notes that they leave
+            assertThat(warnings(address, "at=" + beforeListing)).containsExactly("SUSPECT");
+            assertThat(warnings(FREE, "at=" + duringAnn)).containsExactly("SUSPECT");
+            assertThat(warnings(address, "at=" + duringAnn)).isEmpty();
+            new Listing("bng-1").apply("END_MISSING", address, FREE);
+        }
+    }
+
+    private Instant now() {
+        return Instant.ofEpochMilli(http.cluster.clockMillis.get());
+    }
+
     private List<String> warnings(String address) {
-        return http.get("/api/v1/history/" + address + "?from=2000-01-01T00:00:00Z&to=2100-01-01T00:00:00Z")
+        return warnings(address, "from=2000-01-01T00:00:00Z&to=2100-01-01T00:00:00Z");
+    }
+
+    private List<String> warnings(String address, String time) {
+        return http.get("/api/v1/history/" + address + "?" + time)
                 .json()
                 .path("warnings")
                 .findValuesAsText("kind");
