@@ -1155,6 +1155,31 @@ tests:
               summary: An audit found inconsistent data on node n1.
               runbook_url: docs/operations/runbook.md#nexusinvariantviolation
 
+  - name: NexusBackupMissing
+    interval: 1m
+    input_series:
+      - series: nexus_last_backup_timestamp_seconds{job="nexus", instance="n1"}
+        values: 0x20
+      - series: nexus_pool_utilization{job="nexus", instance="n1", pool="homes"}
+        values: 0.1x20
+      - series: nexus_last_backup_timestamp_seconds{job="nexus-ok", instance="n1"}
+        values: 60x20
+      - series: nexus_pool_utilization{job="nexus-ok", instance="n1", pool="homes"}
+        values: 0.1x20
+      - series: nexus_last_backup_timestamp_seconds{job="nexus-empty", instance="n1"}
+        values: 0x20
+      - series: nexus_pool_utilization{job="nexus-empty", instance="n1", pool="homes"}
+        values: 0x20
+    alert_rule_test:
+      - {alertname: NexusBackupMissing, eval_time: 14m, exp_alerts: []}
+      - alertname: NexusBackupMissing
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {job: nexus, severity: warning}
+            exp_annotations:
+              summary: The cluster nexus has allocations, but has never been backed up.
+              runbook_url: docs/operations/runbook.md#nexusbackupmissing
+
   - name: NexusBackupOverdue
     interval: 1m
     input_series:

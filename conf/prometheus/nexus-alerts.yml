@@ -536,6 +536,15 @@ groups:
           summary: An audit found inconsistent data on node {{ $labels.instance }}.
           runbook_url: docs/operations/runbook.md#nexusinvariantviolation
 
+      - alert: NexusBackupMissing
+        expr: max by (job) (nexus_last_backup_timestamp_seconds) == 0 and max by (job) (nexus_pool_utilization) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The cluster {{ $labels.job }} has allocations, but has never been backed up.
+          runbook_url: docs/operations/runbook.md#nexusbackupmissing
+
       - alert: NexusBackupOverdue
         expr: time() - max by (job) (nexus_last_backup_timestamp_seconds) > (max by (job) (nexus_backup_alert_after_seconds) > 0)
         for: 5m

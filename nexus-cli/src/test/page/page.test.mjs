@@ -62,6 +62,7 @@ describe("status page", () => {
     await allocate("jane@isp.example", "homes", { ip: "100.64.0.7", gateway_id: "bng-1", circuit_id: "olt-3/1/4", ttl: 3600 });
     await allocate("jane@isp.example", "homes-v6", { ip: "2001:db8:0:700::/56" });
     await allocate("bakery", "shops", { ip: "100.64.128.5" });
+    await cluster.nexus("backup", `${dir}/backup`); // a cluster without a backup has an alert
     tab = await open();
     await tab.signIn(reader);
   });

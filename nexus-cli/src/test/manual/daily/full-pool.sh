@@ -4,6 +4,7 @@
 source "$ROOT/nexus-cli/src/test/manual/lib/proxy.sh"
 
 start_proxy
+nexus backup backup
 nexus pool create homes --cidr 100.64.0.0/29 --ttl 1h
 nexus isp set acme --realm acme.example --pool homes
 for line in 1 2 3 4 5; do

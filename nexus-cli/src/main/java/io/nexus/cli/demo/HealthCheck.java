@@ -10,7 +10,10 @@ import io.nexus.cli.doctor.Finding;
 import java.time.Duration;
 import java.util.List;
 
-/** Checks that the demo leaves no alert and no failed check of {@code nexus doctor}, except for the sample faults. */
+/**
+ * Checks that the demo leaves no alert and no failed check of {@code nexus doctor}, except for the sample faults and the
+ * reminder to take a first backup.
+ */
 final class HealthCheck {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
 
@@ -50,7 +53,7 @@ final class HealthCheck {
     private static boolean areExpected(List<Alert> alerts, boolean hasSampleFaults) {
         return hasSampleFaults
                 ? alerts.stream().anyMatch(alert -> alert.getKind().equals("ADDRESS_CONFLICT"))
-                : alerts.isEmpty();
+                : alerts.stream().allMatch(alert -> alert.getKind().equals("BACKUP_MISSING"));
     }
 
     /** A warning is no violation, because it can be about the user's machine, such as a disk that is nearly full. */

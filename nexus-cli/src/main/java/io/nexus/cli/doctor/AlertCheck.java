@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Quotes the critical alerts about addresses, pools and pool groups; other checks cover nodes, segments and BNGs. Only a
- * collision is a failure, because the cluster itself gave the address out twice.
+ * Quotes the critical alerts about addresses, pools and pool groups, and the alerts about backups; other checks cover
+ * nodes, segments and BNGs. Only a collision is a failure, because the cluster itself gave the address out twice.
  */
 final class AlertCheck {
     private static final Pattern KINDS = Pattern.compile("(ADDRESS|POOL|GROUP)_.*");
@@ -33,8 +33,7 @@ final class AlertCheck {
         Map<String, Alert> bySummary = new LinkedHashMap<>();
         facts.stream()
                 .flatMap(each -> each.alerts().getAlertsList().stream())
-                .filter(alert -> alert.getSeverity().equals("CRITICAL")
-                        && KINDS.matcher(alert.getKind()).matches())
+                .filter(AlertCheck::isQuoted)
                 .forEach(alert -> bySummary.putIfAbsent(alert.getSummary(), alert));
         List<Finding> findings = new ArrayList<>(bySummary.values().stream()
                 .map(AlertCheck::finding)
@@ -43,9 +42,14 @@ final class AlertCheck {
                 .toList());
         if (bySummary.size() > QUOTED_MAX) {
             findings.add(
-                    Finding.warning(Check.ALERTS, List.of(), "There are more critical alerts.", "Run `nexus alerts`."));
+                    Finding.warning(Check.ALERTS, List.of(), "There are more alerts.", "Run `nexus alerts`."));
         }
         return findings;
+    }
+
+    private static boolean isQuoted(Alert alert) {
+        return alert.getKind().startsWith("BACKUP_")
+                || (alert.getSeverity().equals("CRITICAL") && KINDS.matcher(alert.getKind()).matches());
     }
 
     private static Finding finding(Alert alert) {

@@ -69,6 +69,24 @@ final class ScheduledBackupIntegrationTest {
         }
     }
 
+    @Test
+    void clusterWithAllocations_warnsUntilItsFirstBackup() throws IOException {
+        try (EmbeddedNode node = new EmbeddedNode(dir.resolve("data"))) {
+            server = node.grpc();
+            run("pool create homes --cidr 10.0.0.0/24");
+            assertThat(run("alerts")).contains("There are no alerts.");
+
+            run("allocate ann --pool homes");
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> run("alerts -o json").contains("BACKUP_MISSING"));
+            assertThat(run("doctor --timeout 30")).contains("WARN alerts: The cluster has allocations");
+
+            backUp(dir.resolve("backups"), "--keep 1");
+            assertThat(run("alerts")).contains("There are no alerts.");
+        }
+    }
+
     private void awaitAlert() {
         Awaitility.await()
                 .atMost(Duration.ofMinutes(1))

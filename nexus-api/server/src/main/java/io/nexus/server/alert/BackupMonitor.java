@@ -2,6 +2,7 @@ package io.nexus.server.alert;
 
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
+import java.util.function.BooleanSupplier;
 import io.nexus.api.v1.Alert;
 import io.nexus.cluster.common.DurationText;
 import io.nexus.cluster.common.Remedy;
@@ -21,15 +22,17 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Records complete backups in the meta group, and reports when they have stopped. A cluster that has never had a backup
- * raises no alert. Thread-safe; the metrics and the alert read one row.
+ * Records complete backups in the meta group, and reports when they have stopped or never begun.
+ * Thread-safe; the metrics and the alert read one row.
  */
 public final class BackupMonitor {
     private final NodeStore store;
     private final CommandRouter router;
     private final InstantSource wallClock;
+    private final BooleanSupplier hasAllocations;
 
-    public BackupMonitor(NodeStore store, CommandRouter router, InstantSource wallClock) {
+    public BackupMonitor(NodeStore store, CommandRouter router, InstantSource wallClock, BooleanSupplier hasAllocations) {
+        this.hasAllocations = hasAllocations;
         this.store = store;
         this.router = router;
         this.wallClock = wallClock;
@@ -49,9 +52,21 @@ public final class BackupMonitor {
 
     List<Alert> alerts() {
         LastBackup last = last();
+        if (last.timeSeconds() == 0) {
+            return hasAllocations.getAsBoolean() ? List.of(missing()) : List.of();
+        }
         return last.isOverdue(wallClock.instant().getEpochSecond())
                 ? List.of(overdue(last.timeSeconds(), last.alertAfterSeconds()))
                 : List.of();
+    }
+
+    private static Alert missing() {
+        return AlertKind.BACKUP_MISSING
+                .alert(Severity.WARNING, "backup", "The cluster has allocations, but has never been backed up")
+                .setAdvice("Take a backup now, and schedule more as docs/operations/scheduled-backups.md describes."
+                        + " Replace DIRECTORY with a new directory.")
+                .addCommands(Remedy.nexus("backup").operand("DIRECTORY").text())
+                .build();
     }
 
     static Alert overdue(long lastSeconds, long limitSeconds) {

@@ -2,6 +2,7 @@ package io.nexus.server.node;
 
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
+import java.util.stream.IntStream;
 import io.grpc.Channel;
 import io.nexus.cluster.common.Warning;
 import io.nexus.cluster.common.concurrent.ShutdownSequence;
@@ -230,7 +231,7 @@ final class Services implements AutoCloseable {
         radiusReports = new RadiusReportService(
                 counterCollector, bngs, base.store(), DropCause.adviceByLabel(), clock, keyspaceThreads);
         upstreams = new UpstreamSurvey(self, this::memberChannels);
-        backups = new BackupMonitor(base.store(), router, InstantSource.system());
+        backups = new BackupMonitor(base.store(), router, InstantSource.system(), this::hasAllocations);
         alerts = newAlertService(readiness);
         collisions = new CollisionService(router);
 
@@ -283,6 +284,12 @@ final class Services implements AutoCloseable {
         catalogueRestorer = new CatalogueRestorer(router, groupReader);
         recordRestorer = new RecordRestorer(base.records(), router, recordThreads);
         registerMetrics();
+    }
+
+    private boolean hasAllocations() {
+        return IntStream.rangeClosed(1, gate.cluster().plan().segmentCount())
+                .mapToObj(segment -> base.store().segment(segment).position())
+                .anyMatch(position -> position != null && position.live() > 0);
     }
 
     private AlertService newAlertService(Readiness readiness) {

@@ -229,7 +229,7 @@ public final class LocalCluster implements AutoCloseable {
                                 threads)::survey,
                         new UpstreamSurvey(NODE, Map::of),
                         bngMonitor,
-                        new BackupMonitor(store, router, leaseClock),
+                        new BackupMonitor(store, router, leaseClock, () -> false),
                         new CredentialExpiry(access::credentials, leaseClock),
                         new NodeAlerts(new SteadyCluster(NODE, plan()), List::of, () -> false)),
                 leaseClock,

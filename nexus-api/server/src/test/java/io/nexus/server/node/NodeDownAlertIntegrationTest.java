@@ -49,6 +49,7 @@ final class NodeDownAlertIntegrationTest {
 
     private static List<String> alerts(NexusClient client) {
         return client.listAlerts().join().getAlertsList().stream()
+                .filter(alert -> !alert.getKind().equals("BACKUP_MISSING"))
                 .map(alert -> alert.getKind() + " " + alert.getSubject())
                 .toList();
     }
