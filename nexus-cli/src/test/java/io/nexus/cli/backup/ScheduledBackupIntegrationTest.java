@@ -80,7 +80,7 @@ final class ScheduledBackupIntegrationTest {
             Awaitility.await()
                     .atMost(Duration.ofMinutes(1))
                     .until(() -> run("alerts -o json").contains("BACKUP_MISSING"));
-            assertThat(run("doctor --timeout 30")).contains("WARN alerts: The cluster has allocations");
+            assertThat(run("doctor")).contains("WARN alerts: The cluster has allocations");
 
             backUp(dir.resolve("backups"), "--keep 1");
             assertThat(run("alerts")).contains("There are no alerts.");

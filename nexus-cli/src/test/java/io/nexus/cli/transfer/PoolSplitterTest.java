@@ -301,7 +301,7 @@ class PoolSplitterTest {
         }
         split.pieces().forEach(piece -> nexus.ok("pool delete " + piece.getId()));
         importFile(ExitCode.OK, " --apply", users);
-        assertThat(staticLogin("eve", "10.18.0.2").body()).contains("ADDRESS_TAKEN");
+        assertThat(nexus.ok("lookup kim")).contains("10.18.0.2");
     }
 
     @Test
