@@ -41,15 +41,15 @@ final class AlertCheck {
                 .limit(QUOTED_MAX)
                 .toList());
         if (bySummary.size() > QUOTED_MAX) {
-            findings.add(
-                    Finding.warning(Check.ALERTS, List.of(), "There are more alerts.", "Run `nexus alerts`."));
+            findings.add(Finding.warning(Check.ALERTS, List.of(), "There are more alerts.", "Run `nexus alerts`."));
         }
         return findings;
     }
 
     private static boolean isQuoted(Alert alert) {
         return alert.getKind().startsWith("BACKUP_")
-                || (alert.getSeverity().equals("CRITICAL") && KINDS.matcher(alert.getKind()).matches());
+                || (alert.getSeverity().equals("CRITICAL")
+                        && KINDS.matcher(alert.getKind()).matches());
     }
 
     private static Finding finding(Alert alert) {

@@ -2,7 +2,6 @@ package io.nexus.server.alert;
 
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
-import java.util.function.BooleanSupplier;
 import io.nexus.api.v1.Alert;
 import io.nexus.cluster.common.DurationText;
 import io.nexus.cluster.common.Remedy;
@@ -20,6 +19,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /**
  * Records complete backups in the meta group, and reports when they have stopped or never begun.
@@ -31,7 +31,8 @@ public final class BackupMonitor {
     private final InstantSource wallClock;
     private final BooleanSupplier hasAllocations;
 
-    public BackupMonitor(NodeStore store, CommandRouter router, InstantSource wallClock, BooleanSupplier hasAllocations) {
+    public BackupMonitor(
+            NodeStore store, CommandRouter router, InstantSource wallClock, BooleanSupplier hasAllocations) {
         this.hasAllocations = hasAllocations;
         this.store = store;
         this.router = router;

@@ -2,7 +2,6 @@ package io.nexus.server.node;
 
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
-import java.util.stream.IntStream;
 import io.grpc.Channel;
 import io.nexus.cluster.common.Warning;
 import io.nexus.cluster.common.concurrent.ShutdownSequence;
@@ -107,6 +106,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 

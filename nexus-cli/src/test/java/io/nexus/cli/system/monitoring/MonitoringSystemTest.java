@@ -55,7 +55,8 @@ final class MonitoringSystemTest {
 
     private static final String RADIUS_SECRET = "a secret";
     /** Omits the alerts that depend on the speed and the free disk space of the test machine, and the one about its backups. */
-    private static final String ACTIVE_ALERTS = "ALERTS{alertname!~'.*Slow|NexusDisk.*|NexusRadiusDropping|NexusBackupMissing'}";
+    private static final String ACTIVE_ALERTS =
+            "ALERTS{alertname!~'.*Slow|NexusDisk.*|NexusRadiusDropping|NexusBackupMissing'}";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path dir;

@@ -1,7 +1,5 @@
 package io.nexus.server.service.history;
 
-import java.util.Objects;
-import java.util.NavigableSet;
 import io.nexus.crdt.Position;
 import io.nexus.server.service.RequestValidator;
 import io.nexus.server.service.directory.PoolDirectory;
@@ -34,6 +32,8 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
@@ -212,7 +212,8 @@ public final class HistoryReader {
                 }
                 note.doubts().stream()
                         .filter(doubt -> !lasts || doubt.kind() != Doubt.Kind.SUSPECT)
-                        .forEach(doubt -> (session == null && doubt.kind() == Doubt.Kind.SUSPECT ? undated : doubts).add(doubt));
+                        .forEach(doubt ->
+                                (session == null && doubt.kind() == Doubt.Kind.SUSPECT ? undated : doubts).add(doubt));
                 return entries.size() <= 2 * ENTRIES_MAX;
             });
             doubts.addAll(sincePreviousHolder(rows, undated));
@@ -224,7 +225,8 @@ public final class HistoryReader {
 
         private static List<Doubt> listedDoubts(StoreSnapshot rows, byte[] unitRow) {
             return Doubt.ofMarks(UnitRow.decode(unitRow)).stream()
-                    .map(listed -> listed.toMillis() > rows.position().clockMillis() ? listed.endingAt(Doubt.OPEN) : listed)
+                    .map(listed ->
+                            listed.toMillis() > rows.position().clockMillis() ? listed.endingAt(Doubt.OPEN) : listed)
                     .toList();
         }
 

@@ -47,7 +47,8 @@ public final class SplitFence {
         if (SplitMarks.isClosed(pool.spec()) && !isOwn(request, context)) {
             throw Problem.of(
                             Reason.SEGMENT_RECOVERING,
-                            SplitMarks.REFUSAL + " If its journal is lost, see docs/reference/import.md#splitting-a-pool.")
+                            SplitMarks.REFUSAL
+                                    + " If its journal is lost, see docs/reference/import.md#splitting-a-pool.")
                     .exception();
         }
         return pool;

@@ -3,7 +3,6 @@ package io.nexus.server.radius.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.time.Instant;
 import io.nexus.api.v1.ListingFinding;
 import io.nexus.api.v1.ListingRequest;
 import io.nexus.api.v1.ListingResponse;
@@ -11,6 +10,7 @@ import io.nexus.server.local.LocalCluster;
 import io.nexus.server.service.sync.ListingService;
 import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.model.PoolEntry;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
