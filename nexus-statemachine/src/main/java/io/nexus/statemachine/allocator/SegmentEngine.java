@@ -184,7 +184,13 @@ public final class SegmentEngine implements Engine {
     public List<Command> due(long nowMillis, int limit) {
         ExpiryGuardRow guarded = state.guard.row();
         List<Command> due = new ArrayList<>(state.expiry.due(
-                nowMillis, limit, guarded == null ? 0 : guarded.limits().silenceMillis()));
+                nowMillis,
+                limit,
+                guarded == null
+                        ? 0
+                        : guarded.limits().keepsSilentBngs()
+                                ? nowMillis
+                                : guarded.limits().silenceMillis()));
         if (state.needsBlockPause
                 || state.guard.updatesCounts(clockMillis, nowMillis)
                 || (guarded != null && guarded.graceEndsMillis() != 0 && guarded.graceEndsMillis() <= nowMillis)) {

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * binding  | line | leases: vint | has IPv4: bool | shortest lease: vint | gateway hash: u32 |
  * line     | mask of known components: vint | each known component: u64 |
  * session  | flags: u8 | [bng] | id | related | [login: u64] | [attempt: u64] | links | seen at | expires - seen | [timing] |
- *          flags: bits 0-3 state, bit 4 same BNG as the previous session, bit 5 has login, bit 6 has attempt, bit 7 has timing
+ *          flags: bits 0-2 state, bit 3 has a rollback wait, bit 4 same BNG as the previous session, bit 5 has login, bit 6 has attempt, bit 7 has timing
  * timing   | flags: u8 | login at | clock offset: svint | seen at - measured at: svint | interval | [spanned bits] | [line] | [path] | [names] |
- *          | [rollback line] |
+ *          | [rollback line] | [rollback wait] |
  *          flags: bit 0 names the address, bit 1 has updated, bit 2 has a twin, bit 3 has spanned bits, bit 4 is displaced,
  *          bit 5 has a path, bit 6 has names, bit 7 has a rollback line
  * names    | session id: bytes | user name: bytes |
@@ -38,7 +38,8 @@ public final class LeaseUsageCodec {
     private static final int IMPORT_STATE_SHIFT = 2;
     private static final LeaseUsage.ImportState[] IMPORT_STATES = LeaseUsage.ImportState.values();
     private static final int USAGE_FLAGS_MAX = (IMPORT_STATES.length << IMPORT_STATE_SHIFT) - 1;
-    private static final int STATE_MASK = 0x0f;
+    private static final int STATE_MASK = 0x07;
+    private static final int HAS_ROLLBACK_WAIT = 0x08;
     private static final int SAME_BNG = 0x10;
     private static final int HAS_LOGIN = 0x20;
     private static final int HAS_ATTEMPT = 0x40;
@@ -102,6 +103,7 @@ public final class LeaseUsageCodec {
         SessionTiming timing = session.timing();
         boolean hasTiming = !timing.equals(SessionTiming.NONE);
         writer.u8(session.state().ordinal()
+                | (timing.rollbackWaitMillis() != 0 ? HAS_ROLLBACK_WAIT : 0)
                 | (isSameBng ? SAME_BNG : 0)
                 | (session.login() != 0 ? HAS_LOGIN : 0)
                 | (session.attempt() != 0 ? HAS_ATTEMPT : 0)
@@ -149,10 +151,13 @@ public final class LeaseUsageCodec {
             if (rollbackLine != null) {
                 writeLine(writer, rollbackLine);
             }
+            if (timing.rollbackWaitMillis() != 0) {
+                writer.vint(timing.rollbackWaitMillis());
+            }
         }
     }
 
-    private static SessionTiming readTiming(ByteReader reader, long seenAtMillis) {
+    private static SessionTiming readTiming(ByteReader reader, long seenAtMillis, boolean hasRollbackWait) {
         int flags = reader.u8();
         return new SessionTiming(
                 reader.vint(),
@@ -166,12 +171,13 @@ public final class LeaseUsageCodec {
                 (flags & IS_DISPLACED) != 0 ? readLine(reader) : null,
                 (flags & HAS_PATH) != 0 ? reader.vint() : 0,
                 (flags & HAS_NAMES) != 0 ? readNames(reader) : SentNames.NONE,
-                (flags & HAS_ROLLBACK_LINE) != 0 ? readLine(reader) : null);
+                (flags & HAS_ROLLBACK_LINE) != 0 ? readLine(reader) : null,
+                hasRollbackWait ? reader.vint() : 0);
     }
 
     private static AccountingSession readSession(ByteReader reader, @Nullable Bng previous) {
         int flags = reader.u8();
-        if ((flags & STATE_MASK) >= STATES.length) {
+        if ((flags & (HAS_ROLLBACK_WAIT | HAS_TIMING)) == HAS_ROLLBACK_WAIT) {
             throw reader.malformed("Unknown accounting session flags " + flags);
         }
         Bng bng = (flags & SAME_BNG) != 0 ? previous : readBng(reader);
@@ -194,7 +200,9 @@ public final class LeaseUsageCodec {
                 links,
                 seenAt,
                 seenAt + reader.vint(),
-                (flags & HAS_TIMING) != 0 ? readTiming(reader, seenAt) : SessionTiming.NONE);
+                (flags & HAS_TIMING) != 0
+                        ? readTiming(reader, seenAt, (flags & HAS_ROLLBACK_WAIT) != 0)
+                        : SessionTiming.NONE);
     }
 
     static void writeBinding(ByteWriter writer, Binding binding) {

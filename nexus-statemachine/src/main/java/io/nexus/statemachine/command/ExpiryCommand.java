@@ -40,7 +40,7 @@ public sealed interface ExpiryCommand extends Command.Extension {
 
     /**
      * Reserves the addresses that a restart of the BNG has made suspect for their own lines, because a report has disproved
-     * it. The sender repeats the command while it changes something.
+     * it. Only the logs of released levels contain it.
      */
     record DoubtRestart(int instance, Bng bng) implements ExpiryCommand {
         @Override

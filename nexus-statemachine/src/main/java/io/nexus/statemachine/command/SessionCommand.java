@@ -107,7 +107,7 @@ public sealed interface SessionCommand extends Command.Extension {
      * @param isUnbound instead, ends the leases without a line whose gateway id is the name of {@code bng}
      * @param eventMillis the packet's Event-Timestamp, which spares the sessions that reported later; 0 for none. It needs
      *     feature level 2.
-     * @param isDoubtful the sessions may go on, so each address is reserved for its line for a while; needs feature level 3
+     * @param isDoubtful the sessions may go on, as after any Accounting-On, so each address is withheld for a while; needs feature level 3
      */
     record EndBngSessions(
             int instance,

@@ -150,6 +150,9 @@ public record LeaseUsage(
 
     /** The lowest feature level at which a row may store this. */
     public int requiredFeatureLevel() {
+        if (sessions.stream().anyMatch(session -> session.timing().rollbackWaitMillis() != 0)) {
+            return FeatureLevel.LEVEL_6;
+        }
         if (claims.needLevel5()) {
             return FeatureLevel.LEVEL_5;
         }

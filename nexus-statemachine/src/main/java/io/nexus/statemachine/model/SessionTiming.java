@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param path the {@link #pathId} of the latest report, {@link #UNMEASURED} or {@link #SUPERSEDED}; needs feature level 3
  * @param names how the reports have spelled the session id and the user name
  * @param rollbackLine the line to which the rollback of this pending login binds the lease, or null; needs feature level 3
+ * @param rollbackWaitMillis how long the rollback of this pending login withholds the address, which was withheld before the login;
+ *     needs feature level 6
  */
 public record SessionTiming(
         long loginAtMillis,
@@ -33,7 +35,8 @@ public record SessionTiming(
         @Nullable AccessLine displacedLine,
         long path,
         SentNames names,
-        @Nullable AccessLine rollbackLine) {
+        @Nullable AccessLine rollbackLine,
+        long rollbackWaitMillis) {
     /** No Interim-Update has come on time yet, so the session's silence shows nothing. */
     public static final long UNMEASURED = 0;
     /** The line has started a new session since this one's last report, so reports on any path count against it. */
@@ -41,7 +44,7 @@ public record SessionTiming(
 
     public static final int SPANNED_BITS_MAX = 32;
     public static final SessionTiming NONE =
-            new SessionTiming(0, 0, 0, 0, false, false, false, 0, null, UNMEASURED, SentNames.NONE, null);
+            new SessionTiming(0, 0, 0, 0, false, false, false, 0, null, UNMEASURED, SentNames.NONE, null, 0);
 
     public SessionTiming {
         if (loginAtMillis < 0 || measuredAtMillis < 0 || intervalMillis < 0) {
@@ -50,10 +53,9 @@ public record SessionTiming(
     }
 
     /** Returns the timing of a pending login. */
-    public static SessionTiming ofLogin(@Nullable AccessLine rollbackLine) {
-        return rollbackLine == null
-                ? NONE
-                : new SessionTiming(0, 0, 0, 0, false, false, false, 0, null, UNMEASURED, SentNames.NONE, rollbackLine);
+    public static SessionTiming ofLogin(@Nullable AccessLine rollbackLine, long rollbackWaitMillis) {
+        return new SessionTiming(
+                0, 0, 0, 0, false, false, false, 0, null, UNMEASURED, SentNames.NONE, rollbackLine, rollbackWaitMillis);
     }
 
     public SessionTiming withLoginAt(long millis) {
@@ -69,7 +71,8 @@ public record SessionTiming(
                 displacedLine,
                 path,
                 names,
-                rollbackLine);
+                rollbackLine,
+                rollbackWaitMillis);
     }
 
     public SessionTiming withTwin() {
@@ -85,7 +88,8 @@ public record SessionTiming(
                 displacedLine,
                 path,
                 names,
-                rollbackLine);
+                rollbackLine,
+                rollbackWaitMillis);
     }
 
     public SessionTiming spanning(int bits) {
@@ -101,7 +105,8 @@ public record SessionTiming(
                 displacedLine,
                 path,
                 names,
-                rollbackLine);
+                rollbackLine,
+                rollbackWaitMillis);
     }
 
     public SessionTiming withDisplacedLine(@Nullable AccessLine line) {
@@ -117,7 +122,8 @@ public record SessionTiming(
                 line,
                 path,
                 names,
-                rollbackLine);
+                rollbackLine,
+                rollbackWaitMillis);
     }
 
     public SessionTiming superseded() {
@@ -133,7 +139,8 @@ public record SessionTiming(
                 displacedLine,
                 SUPERSEDED,
                 names,
-                rollbackLine);
+                rollbackLine,
+                rollbackWaitMillis);
     }
 
     public SessionTiming withNames(SentNames next) {
@@ -149,7 +156,8 @@ public record SessionTiming(
                 displacedLine,
                 path,
                 next,
-                rollbackLine);
+                rollbackLine,
+                rollbackWaitMillis);
     }
 
     public boolean isMeasured() {

@@ -144,11 +144,16 @@ public record FormerRow(
         return suspicion != null
                 && suspicion.isFromUnprovenStop()
                 && suspicion.listedUntilMillis() == 0
+                && suspicion.withholding() == null
                 && claims().all().isEmpty();
     }
 
     /** Returns when an Expire command has to look at the row. The suspicion after a Stop may end before the hold. */
     public long dueAtMillis() {
+        Withholding wait = withholding();
+        if (wait != null) {
+            return saturatedAdd(endedAtMillis, wait.dueMillis());
+        }
         return awaitsUnknownSession()
                 ? saturatedAdd(endedAtMillis, Objects.requireNonNull(suspicion).millis())
                 : freeAtMillis();
@@ -166,7 +171,14 @@ public record FormerRow(
     }
 
     private long reservedMillis(Suspicion known) {
-        return Math.max(known.reservedMillis(), known.listedUntilMillis() - endedAtMillis);
+        Withholding wait = known.withholding();
+        return Math.max(
+                Math.max(known.reservedMillis(), wait == null ? 0 : wait.untilMillis()),
+                known.listedUntilMillis() - endedAtMillis);
+    }
+
+    public @Nullable Withholding withholding() {
+        return suspicion == null ? null : suspicion.withholding();
     }
 
     public FormerRow withSuspicion(Suspicion next) {

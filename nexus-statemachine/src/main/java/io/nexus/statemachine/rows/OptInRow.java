@@ -108,6 +108,11 @@ public record OptInRow(
         return MISSED_TABLES_MAX * periodMillis + periodMillis / 2;
     }
 
+    /** True if the BNG has sent a table, and the next one is not overdue. */
+    public boolean hasRecentTable(long nowMillis) {
+        return lastBegunMillis != 0 && !isOverdue(nowMillis);
+    }
+
     public boolean isOverdue(long nowMillis) {
         return nowMillis - heardMillis > patienceMillis();
     }

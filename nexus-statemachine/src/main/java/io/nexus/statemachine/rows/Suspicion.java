@@ -10,6 +10,7 @@ import io.nexus.statemachine.model.Claims;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.ListingMark;
 import io.nexus.statemachine.model.SessionTiming;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a {@link FormerRow} remembers of a lease that ended by inference, so that its session may still use the address.
@@ -21,6 +22,7 @@ import io.nexus.statemachine.model.SessionTiming;
  * @param reservedMillis how long it goes only to its own line, even if the pool has no other
  * @param hasStrictHold the pool or the lease promises the address to its holder for the hold time
  * @param queuedMillis how long the lease outlasted the inference, because the restart was queued
+ * @param withholding how long it goes only to its own user name; null if any other may get it as a last resort
  */
 public record Suspicion(
         Cause cause,
@@ -29,7 +31,11 @@ public record Suspicion(
         long millis,
         long reservedMillis,
         boolean hasStrictHold,
-        long queuedMillis) {
+        long queuedMillis,
+        @Nullable Withholding withholding) {
+    private static final int HAS_STRICT_HOLD = 0x01;
+    private static final int IS_WITHHELD = 0x02;
+
     /** The inference. The order is part of the durable format. */
     public enum Cause {
         /** The session fell silent while its path delivered other reports. */
@@ -83,15 +89,36 @@ public record Suspicion(
             return !isProbable() || this == STOP_AFTER_OUTAGE;
         }
 
+        /** True if only the BNG's other accounting can show that a running session would have been heard. */
+        public boolean needsAccounting() {
+            return this == MISSING_REPORTS
+                    || this == SILENCE_LIMIT
+                    || this == NO_START
+                    || this == PARTIAL_STOP
+                    || this == RESTART;
+        }
+
         /** True if a Stop has ended the lease. */
         public boolean isStop() {
             return this == PARTIAL_STOP || isUnprovenStop();
         }
     }
 
+    public Suspicion(
+            Cause cause,
+            Bng bng,
+            AllocationRow lease,
+            long millis,
+            long reservedMillis,
+            boolean hasStrictHold,
+            long queuedMillis) {
+        this(cause, bng, lease, millis, reservedMillis, hasStrictHold, queuedMillis, null);
+    }
+
     /** True if the deletion or shrink of the pool has to wait. */
     public boolean isAwaited() {
         return reservedMillis > 0
+                || withholding != null
                 || listedUntilMillis() > 0
                 || lease.claims().has(Claim::isSynchronized)
                 || !(isFromRelease() || cause == Cause.GATEWAY_RELEASED || cause.isProbable());
@@ -115,12 +142,13 @@ public record Suspicion(
                 Math.max(millis, millisMin),
                 Math.max(reservedMillis, reservedMillisMin),
                 hasStrictHold,
-                queuedMillis);
+                queuedMillis,
+                withholding);
     }
 
     /**
-     * True if the suspicion only makes the address go last. The caller of a release expects the address to be gone, so no deletion
-     * or shrink waits for it, and the next lease of the address inherits no doubt.
+     * True if the suspicion only makes the address go last once it is no longer withheld. The caller of a release expects the address
+     * to be gone, so no deletion or shrink waits any longer, and the next lease of the address inherits no doubt.
      */
     public boolean isFromRelease() {
         return cause == Cause.RELEASED;
@@ -141,8 +169,8 @@ public record Suspicion(
                 || sentAtMillis + roundingMillis >= endedAtMillis - queuedMillis;
     }
 
-    /** Reserves the address for 1.5 report intervals, within which a live session shows itself. */
-    public Suspicion reserved() {
+    /** Returns 1.5 report intervals, within which a live session shows itself. */
+    public long answerMillis() {
         long interval = lease.usage().sessions().isEmpty() ? lease.leaseMillis() / 3 : 0;
         for (AccountingSession session : lease.usage().sessions()) {
             if (ListingMark.isMark(session)) {
@@ -156,14 +184,20 @@ public record Suspicion(
                     timing.isMeasured() && timing.intervalMillis() > 0; // a gap across lost writes sets none
             interval = Math.max(interval, Math.min(longest, hasInterval ? timing.intervalMillis() : grantedMillis / 3));
         }
+        return interval + interval / 2;
+    }
+
+    /** Reserves the address for its line until a live session has shown itself. */
+    public Suspicion reserved() {
         return new Suspicion(
                 cause,
                 bng,
                 lease,
                 millis,
-                Math.max(lease.claims().isNone() ? 1 : Math.max(1, reservedMillis), interval + interval / 2),
+                Math.max(lease.claims().isNone() ? 1 : Math.max(1, reservedMillis), answerMillis()),
                 hasStrictHold,
-                queuedMillis);
+                queuedMillis,
+                withholding);
     }
 
     /** True for the probable end that everyday Stops leave. */
@@ -174,20 +208,39 @@ public record Suspicion(
     /** Returns the suspicion after a sign of another session, with which the end by a Stop is no longer probable. */
     public Suspicion withOtherSession() {
         return isFromUnprovenStop()
-                ? new Suspicion(Cause.PARTIAL_STOP, bng, lease, millis, reservedMillis, hasStrictHold, queuedMillis)
+                ? new Suspicion(
+                        Cause.PARTIAL_STOP,
+                        bng,
+                        lease,
+                        millis,
+                        reservedMillis,
+                        hasStrictHold,
+                        queuedMillis,
+                        withholding)
                 : this;
     }
 
+    /** Withholds the address from now on for at least this long. The first argument is the time since the end of the lease. */
+    public Suspicion withheldFor(long elapsedMillis, long owedMillis) {
+        return owedMillis <= (withholding == null ? 0 : Math.max(0, withholding.untilMillis() - elapsedMillis))
+                ? this
+                : with(Withholding.starting(elapsedMillis, owedMillis));
+    }
+
+    public Suspicion with(@Nullable Withholding next) {
+        return new Suspicion(cause, bng, lease, millis, reservedMillis, hasStrictHold, queuedMillis, next);
+    }
+
     public Suspicion lasting(long totalMillis) {
-        return new Suspicion(cause, bng, lease, totalMillis, reservedMillis, hasStrictHold, queuedMillis);
+        return new Suspicion(cause, bng, lease, totalMillis, reservedMillis, hasStrictHold, queuedMillis, withholding);
     }
 
     public Suspicion queuedFor(long elapsedMillis) {
-        return new Suspicion(cause, bng, lease, millis, reservedMillis, hasStrictHold, elapsedMillis);
+        return new Suspicion(cause, bng, lease, millis, reservedMillis, hasStrictHold, elapsedMillis, withholding);
     }
 
     public Suspicion withoutStrictHold() {
-        return new Suspicion(cause, bng, lease, millis, reservedMillis, false, queuedMillis);
+        return new Suspicion(cause, bng, lease, millis, reservedMillis, false, queuedMillis, withholding);
     }
 
     public Suspicion withUsage(LeaseUsage usage, int incarnation, long seq) {
@@ -198,7 +251,8 @@ public record Suspicion(
                 millis,
                 reservedMillis,
                 hasStrictHold,
-                queuedMillis);
+                queuedMillis,
+                withholding);
     }
 
     void write(ByteWriter out) {
@@ -206,19 +260,28 @@ public record Suspicion(
         out.bytes(lease.encode())
                 .vint(millis)
                 .vint(reservedMillis)
-                .bool(hasStrictHold)
+                .u8((hasStrictHold ? HAS_STRICT_HOLD : 0) | (withholding == null ? 0 : IS_WITHHELD))
                 .vint(queuedMillis);
+        if (withholding != null) {
+            withholding.write(out);
+        }
     }
 
     static Suspicion read(ByteReader in) {
         Cause cause = Cause.values()[in.vint(Cause.values().length - 1)];
+        Bng bng = LeaseUsageCodec.readBng(in);
+        AllocationRow lease = AllocationRow.decode(in.bytes());
+        long millis = in.vint();
+        long reservedMillis = in.vint();
+        int flags = in.vint(HAS_STRICT_HOLD | IS_WITHHELD);
         return new Suspicion(
                 cause,
-                LeaseUsageCodec.readBng(in),
-                AllocationRow.decode(in.bytes()),
+                bng,
+                lease,
+                millis,
+                reservedMillis,
+                (flags & HAS_STRICT_HOLD) != 0,
                 in.vint(),
-                in.vint(),
-                in.bool(),
-                in.vint());
+                (flags & IS_WITHHELD) == 0 ? null : Withholding.read(in));
     }
 }

@@ -193,7 +193,7 @@ final class SessionCodecTest {
 
     @Test
     void rowWithARollbackLine_needsFeatureLevelThree() {
-        AccountingSession login = USAGE.sessions().get(1).withTiming(SessionTiming.ofLogin(LINE));
+        AccountingSession login = USAGE.sessions().get(1).withTiming(SessionTiming.ofLogin(LINE, 0));
         AllocationRow row = PLAIN.withUsage(new LeaseUsage(BINDING, List.of(login)), 0, 0);
 
         assertThat(HEX.formatHex(row.encode())).startsWith("07").endsWith("80" + "00000400" + LINE_BYTES);

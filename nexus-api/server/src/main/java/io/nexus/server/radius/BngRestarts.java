@@ -141,26 +141,19 @@ final class BngRestarts {
     private CompletableFuture<Boolean> endSessions(
             Survey survey, RestartScope scope, RadiusPacket packet, boolean queues, CallContext context) {
         List<CompletableFuture<Boolean>> parts = new ArrayList<>();
-        // The sessions may still be up if the packet does not say when the BNG restarted.
-        boolean isUndated = !RestartTime.isIn(packet, clock.millis());
         for (Bng bng : survey.bngs) {
             BngRow row = context.directory().bngIn(survey.pool.instance(), bng);
-            if (scope.includes(bng)) {
-                parts.add(endSessionsFrom(survey, bng, false, isUndated, 0, queues, context));
-            } else if (row != null && row.paths().isCopied() && scope.includesCopied(bng)) {
-                parts.add(endSessionsFrom(
-                        survey, bng, false, isUndated || !scope.reported().isSentFromNasAddress(), 0, queues, context));
-            } else if (packet.isCopy() && scope.includesProxied(bng)) {
-                // The packet is a copy, so the BNG may have gone back from the proxy to the AAA server.
-                parts.add(endSessionsFrom(
-                        survey, bng, false, isUndated || !bng.isSentFromNasAddress(), 0, queues, context));
+            // If the packet is a copy, the BNG may have gone back from the proxy to the AAA server.
+            if (scope.includes(bng)
+                    || (row != null && row.paths().isCopied() && scope.includesCopied(bng))
+                    || (packet.isCopy() && scope.includesProxied(bng))) {
+                parts.add(endSessionsFrom(survey, bng, false, 0, queues, context));
             }
         }
         CompletableFuture<Boolean> all = Futures.all(parts).thenApply(done -> true);
         if (scope.includesUnboundLeases() && !packet.bngId().isEmpty()) {
             // This pass reads every lease that the BNG still has, so it runs after the others have ended theirs.
-            all = all.thenCompose(
-                    done -> endSessionsFrom(survey, Bng.named(packet.bngId()), true, isUndated, 0, queues, context));
+            all = all.thenCompose(done -> endSessionsFrom(survey, Bng.named(packet.bngId()), true, 0, queues, context));
         }
         return all.whenComplete((done, thrown) -> {
             if (survey.ended.get() > 0) {
@@ -171,13 +164,7 @@ final class BngRestarts {
 
     /** Ends the sessions in chunks, so that no command delays other requests for long. */
     private CompletableFuture<Boolean> endSessionsFrom(
-            Survey survey,
-            Bng bng,
-            boolean isUnbound,
-            boolean isDoubtful,
-            long fromUnit,
-            boolean queues,
-            CallContext context) {
+            Survey survey, Bng bng, boolean isUnbound, long fromUnit, boolean queues, CallContext context) {
         return leases.submit(
                         survey.pool.spec().id(),
                         pool -> {
@@ -188,7 +175,7 @@ final class BngRestarts {
                                     survey.restartedAtMillis,
                                     fromUnit,
                                     survey.eventMillis,
-                                    isDoubtful);
+                                    /* isDoubtful= */ true);
                             return queues ? new ExpiryCommand.QueueRestart(part, SAMPLE_LEASES) : part;
                         },
                         context)
@@ -198,23 +185,8 @@ final class BngRestarts {
                             .orElse(0L);
                     return next == 0
                             ? CompletableFuture.completedFuture(true)
-                            : endSessionsFrom(survey, bng, isUnbound, isDoubtful, next, queues, context);
+                            : endSessionsFrom(survey, bng, isUnbound, next, queues, context);
                 });
-    }
-
-    /**
-     * Tells all pools that a report has disproved the BNG's restart. The report does not wait, because the next one in a pool
-     * that this misses has the same effect.
-     */
-    void doubt(Bng bng, CallContext context) {
-        var unused = throttled(context.directory().all(), PoolEntry::segment, pool -> doubt(pool, bng, context));
-    }
-
-    private CompletableFuture<Boolean> doubt(PoolEntry pool, Bng bng, CallContext context) {
-        return leases.submit(pool.spec().id(), found -> new ExpiryCommand.DoubtRestart(found.instance(), bng), context)
-                .thenCompose(outcome -> outcome.orElse(null) instanceof Outcome.Accepted accepted && accepted.changed()
-                        ? doubt(pool, bng, context)
-                        : CompletableFuture.completedFuture(true));
     }
 
     /** Starts a bounded number of calls for each segment, so that a segment without a leader holds up no other. */

@@ -24,7 +24,6 @@ import io.nexus.server.service.pool.PoolService;
 import io.nexus.server.service.read.StoredUnit;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.AccountingSession;
-import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.LeaseMatch;
@@ -132,10 +131,6 @@ final class SessionReports {
                     seconds(packet, "Acct-Session-Time"));
             ReportPlan plan = new ReportPlan(delivered, context.directory());
             NamedLeases named = new NamedLeases(delivered, subscriber, space, pools, observer::tooWide, context);
-            Bng disproved = isStop ? null : plan.disprovedRestart(subscriber, records.nowMillis());
-            if (disproved != null) {
-                restarts.doubt(disproved, context);
-            }
             return new ReportDelivery(leases, lookups, pools, records, dropped, plan, named, observer, context)
                     .deliver(subscriber, space)
                     .thenCompose(outcomes -> finish(packet, identity, report, outcomes, showsOtherSession, context));

@@ -116,7 +116,7 @@ final class SimulatedCluster implements AutoCloseable {
     }
 
     void limitSilence(long millis, long graceMillis) {
-        limits = new ExpiryLimits(millis, graceMillis);
+        limits = new ExpiryLimits(millis, graceMillis, FeatureLevel.LEVEL_2, false, true);
         suspendExpiry(isNodeDown || isDropAnnounced);
     }
 

@@ -29,6 +29,8 @@ public final class HoldIndex {
     private final RoaringBitmap declined = new RoaringBitmap();
     private final Map<String, List<Long>> declineTimes = new HashMap<>(); // by subscriber; never iterated
     private final Map<Bng, RoaringBitmap> trustedRestarts = new HashMap<>(); // never iterated
+    private final Map<Bng, RoaringBitmap> withheld = new HashMap<>(); // never iterated
+    private final Map<String, Integer> unstarted = new HashMap<>(); // by subscriber; never iterated
     private long count;
     private final RoaringBitmap suspects = new RoaringBitmap();
     private final RoaringBitmap notAwaited = new RoaringBitmap();
@@ -90,6 +92,16 @@ public final class HoldIndex {
         return ofBng == null ? UnitBitmap.NONE : Integer.toUnsignedLong(ofBng.first());
     }
 
+    /** Returns the units that are withheld because a session of the BNG may use them. The caller must not modify them. */
+    public RoaringBitmap withheldFor(Bng bng) {
+        return withheld.getOrDefault(bng, new RoaringBitmap());
+    }
+
+    /** Counts the subscriber's withheld units whose login has had no Start. */
+    public int countUnstarted(String subscriber) {
+        return unstarted.getOrDefault(subscriber, 0);
+    }
+
     /** True if the unit is suspect only because its last Stop was no proof. */
     public boolean isStopped(long unit) {
         return stopped.contains((int) unit);
@@ -142,14 +154,14 @@ public final class HoldIndex {
 
     /** Excludes the units that the pool never chooses from {@link #firstYielding} and {@link #firstKept}. */
     public void withhold(AddressPlan plan) {
-        RoaringBitmap withheld = new RoaringBitmap();
+        RoaringBitmap offLimits = new RoaringBitmap();
         for (UnitRange range : plan.offLimits()) {
-            withheld.add(range.first(), range.last() + 1);
+            offLimits.add(range.first(), range.last() + 1);
         }
-        yielding.withhold(withheld);
-        kept.withhold(withheld);
-        suspect.withhold(withheld);
-        probable.withhold(withheld);
+        yielding.withhold(offLimits);
+        kept.withhold(offLimits);
+        suspect.withhold(offLimits);
+        probable.withhold(offLimits);
     }
 
     public void add(long unit, FormerRow former) {
@@ -170,7 +182,7 @@ public final class HoldIndex {
             if (!former.suspicion().isAwaited()) {
                 notAwaited.add((int) unit);
             }
-            flipRestart(unit, former);
+            flipSuspect(unit, former, 1);
             return;
         }
         switch (former.kind()) {
@@ -200,7 +212,7 @@ public final class HoldIndex {
             suspects.remove((int) unit);
             stopped.remove((int) unit);
             notAwaited.remove((int) unit);
-            flipRestart(unit, former);
+            flipSuspect(unit, former, -1);
             return;
         }
         switch (former.kind()) {
@@ -215,15 +227,25 @@ public final class HoldIndex {
         }
     }
 
-    /** Adds the unit to those of its restart, or removes it if it is among them. */
-    private void flipRestart(long unit, FormerRow former) {
+    /** Adds the unit to the indexes of its BNG and its subscriber, or with the sign -1 removes it. */
+    private void flipSuspect(long unit, FormerRow former, int sign) {
         Suspicion suspicion = Objects.requireNonNull(former.suspicion());
         if (suspicion.trustsRestart()) {
-            RoaringBitmap ofBng = trustedRestarts.computeIfAbsent(suspicion.bng(), bng -> new RoaringBitmap());
-            ofBng.flip((int) unit);
-            if (ofBng.isEmpty()) {
-                trustedRestarts.remove(suspicion.bng());
+            flip(trustedRestarts, suspicion.bng(), unit);
+        }
+        if (suspicion.withholding() != null) {
+            flip(withheld, suspicion.bng(), unit);
+            if (suspicion.cause() == Suspicion.Cause.NO_START) {
+                unstarted.merge(former.holder().subscriber(), sign, (a, b) -> a + b == 0 ? null : a + b);
             }
+        }
+    }
+
+    private static void flip(Map<Bng, RoaringBitmap> byBng, Bng bng, long unit) {
+        RoaringBitmap ofBng = byBng.computeIfAbsent(bng, key -> new RoaringBitmap());
+        ofBng.flip((int) unit);
+        if (ofBng.isEmpty()) {
+            byBng.remove(bng);
         }
     }
 }

@@ -361,6 +361,10 @@ public final class ReleaseHandler {
         if (!pool.isSealed() && former.dueAtMillis() > transaction.clockMillis()) {
             return false;
         }
+        if (!pool.isSealed() && former.withholding() != null) {
+            transaction.withholdings().check(unitState);
+            return true;
+        }
         if (!pool.isSealed()
                 && former.awaitsUnknownSession()
                 && transaction.suspects().settleStop(unitState, former)) {

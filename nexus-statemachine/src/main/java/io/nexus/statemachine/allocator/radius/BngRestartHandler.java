@@ -39,6 +39,7 @@ import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.PeekableIntIterator;
 
 /** Ends the sessions of a BNG that sent Accounting-On or Accounting-Off. Lives for one batch. */
 public final class BngRestartHandler {
@@ -202,12 +203,14 @@ public final class BngRestartHandler {
     private Outcome.ReleasedPart endNext(EndBngSessions command, PoolState pool, int budget, long queuedMillis) {
         List<Long> units = command.isUnbound()
                 ? pool.gatewayIds().unitsFrom(command.bng().name(), command.fromUnit(), budget)
-                : pool.bngs().unitsFrom(command.bng(), command.fromUnit(), budget);
+                : unitsFrom(pool, command, budget);
         visited += units.size();
         int before = endedLeases;
         for (long unit : units) {
             UnitState lease = transaction.unit(pool, unit);
-            if (!bngReleases.applyCutoff(lease)) {
+            if (!lease.isAllocated()) {
+                transaction.withholdings().onRestart(lease);
+            } else if (!bngReleases.applyCutoff(lease)) {
                 Suspicion suspicion = infer(lease, command, queuedMillis);
                 boolean hasEnded = command.isUnbound()
                         ? endUnbound(lease, command, suspicion)
@@ -216,6 +219,17 @@ public final class BngRestartHandler {
             }
         }
         return new Outcome.ReleasedPart(endedLeases - before, units.size() < budget ? 0 : units.get(budget - 1) + 1);
+    }
+
+    /** Returns the BNG's next leases, and the addresses that are withheld because their sessions at the BNG fell silent. */
+    private static List<Long> unitsFrom(PoolState pool, EndBngSessions command, int budget) {
+        Set<Long> units = new TreeSet<>(pool.bngs().unitsFrom(command.bng(), command.fromUnit(), budget));
+        PeekableIntIterator withheld = pool.holds().withheldFor(command.bng()).getIntIterator();
+        withheld.advanceIfNeeded((int) command.fromUnit());
+        for (int left = budget; left > 0 && withheld.hasNext(); left--) {
+            units.add(Integer.toUnsignedLong(withheld.next()));
+        }
+        return units.stream().limit(budget).toList();
     }
 
     private boolean endUnbound(UnitState lease, EndBngSessions command, @Nullable Suspicion suspicion) {
@@ -326,6 +340,11 @@ public final class BngRestartHandler {
         if (suspicion == null) {
             return null;
         }
-        return (command.isDoubtful() ? suspicion.reserved() : suspicion).queuedFor(queuedMillis);
+        if (command.isDoubtful()) {
+            suspicion = transaction.rules().withholdsWithoutProof()
+                    ? suspicion.withheldFor(0, suspicion.answerMillis())
+                    : suspicion.reserved();
+        }
+        return suspicion.queuedFor(queuedMillis);
     }
 }

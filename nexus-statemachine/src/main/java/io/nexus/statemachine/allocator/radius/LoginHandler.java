@@ -349,7 +349,7 @@ public final class LoginHandler {
         FormerRow suspect = suspectSelector.taken();
         sessions.inheritDoubt(suspect, suspectSelector.hasTakenOwn());
         sessions.add(SessionStates.pending(attempt, before, suspect != null, transaction.clockMillis())
-                .withTiming(SessionTiming.ofLogin(rollbackLine)));
+                .withTiming(SessionTiming.ofLogin(rollbackLine, suspectSelector.takenWaitMillis())));
         LeaseUsage next = sessions.toUsage(binding.at(lease.row().attachment().gateway()));
         // A new lease is verified, even if it inherits its doubt from an unverified one.
         writer.write(lease, suspect == null ? next : lease.pool().lostWrites().afterReport(next, true));
@@ -382,6 +382,9 @@ public final class LoginHandler {
             // The address may have been suspect before this login.
             Suspicion suspicion =
                     transaction.suspects().infer(Suspicion.Cause.NO_START, login.bng(), pool, lease.row());
+            suspicion = suspicion == null
+                    ? null
+                    : suspicion.withheldFor(0, login.timing().rollbackWaitMillis());
             writer.write(
                     lease,
                     sessions.toUsage(LineMoves.afterRollback(lease.row().usage().binding(), login, sessions)));

@@ -203,7 +203,8 @@ final class ReportTimer implements SessionTimer {
                         null,
                         isMeasured ? SessionTiming.pathId(timing.path()) : SessionTiming.UNMEASURED,
                         timing.names().or(before.names()),
-                        null));
+                        null,
+                        0));
     }
 
     /** A clock that is ahead or not set dates no report without an offset, so even that of a late report is better than none. */

@@ -46,7 +46,8 @@ final class FutureRows {
                                 suspicion.millis(),
                                 suspicion.reservedMillis(),
                                 suspicion.hasStrictHold(),
-                                suspicion.queuedMillis()),
+                                suspicion.queuedMillis(),
+                                suspicion.withholding()),
                 former.isDecline());
     }
 
@@ -98,7 +99,8 @@ final class FutureRows {
                 old.displacedLine(),
                 SessionTiming.UNMEASURED,
                 old.names(),
-                old.rollbackLine());
+                old.rollbackLine(),
+                old.rollbackWaitMillis());
         return new AccountingSession(
                 session.state(),
                 session.bng(),

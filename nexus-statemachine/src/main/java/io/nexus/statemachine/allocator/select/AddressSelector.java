@@ -13,6 +13,7 @@ import io.nexus.statemachine.allocator.state.ReleasePolicy;
 import io.nexus.statemachine.allocator.state.ReuseWaits;
 import io.nexus.statemachine.allocator.state.StaticReservations;
 import io.nexus.statemachine.allocator.state.UnitState;
+import io.nexus.statemachine.allocator.state.Withholdings;
 import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Claimant;
@@ -55,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A unit in a {@linkplain WidePrefixIndex wide prefix} of a session is in use, so no rule selects it. Rules 5 to 9
  * also skip the <em>shared range</em>, whose addresses another allocator hands out, and the addresses that are available only on request.
- * A unit that {@linkplain ReuseWaits waits for session tables} goes to no other subscriber, whichever rule has selected it.
+ * A unit that {@linkplain ReuseWaits waits for session tables} or is {@linkplain Withholdings withheld} goes to no other subscriber, whichever rule has selected it.
  */
 public final class AddressSelector {
     /** The number of expired leases that are examined when the pool has no other unit. Expire commands end the rest. */
@@ -123,8 +124,15 @@ public final class AddressSelector {
         if (awaitsLearning(pool, request, selected)) {
             return notSelected(Rejections.learning(pool));
         }
-        if (!request.isImport && awaitsProof(transaction.unit(pool, selected.unit), request, selected.prospect)) {
-            return notSelected(Rejections.awaitsProof(pool, selected.unit));
+        UnitState unit = transaction.unit(pool, selected.unit);
+        boolean skipsWaits = request.isImport
+                && (selected.prospect == Prospect.HELD_ALREADY
+                        || !transaction.rules().withholdsWithoutProof());
+        if (!skipsWaits && awaitsProof(unit, request, selected.prospect)) {
+            return notSelected(
+                    pool.waits().contains(selected.unit) || !isWithheld(unit, request, selected.prospect)
+                            ? Rejections.awaitsProof(pool, selected.unit)
+                            : Rejections.mayBeInUse(pool, selected.unit));
         }
         boolean isOwn = selected.prospect == Prospect.HELD_ALREADY || selected.prospect == Prospect.RETURNED;
         return pool.awaitedTables().covers(selected.unit) && !isOwn && !request.isImport
@@ -144,11 +152,19 @@ public final class AddressSelector {
                     && unit.row().type() != AllocType.PERMANENT
                     && transaction.waits().keepsOutOfStatic(unit, subscriber);
         }
-        boolean isStatic =
-                prospect == Prospect.RESERVED || (suspects.isForLogin() && request.requestedUnit != UnitBitmap.NONE);
-        return isStatic
-                ? transaction.waits().keepsOutOfStatic(unit, subscriber)
-                : transaction.waits().keepsOut(unit, subscriber);
+        return isWithheld(unit, request, prospect)
+                || (isStatic(request, prospect)
+                        ? transaction.waits().keepsOutOfStatic(unit, subscriber)
+                        : transaction.waits().keepsOut(unit, subscriber));
+    }
+
+    private boolean isWithheld(UnitState unit, Request request, Prospect prospect) {
+        return prospect != Prospect.HELD_ALREADY
+                && transaction.withholdings().keepsOut(unit, request.holder.subscriber(), isStatic(request, prospect));
+    }
+
+    private boolean isStatic(Request request, Prospect prospect) {
+        return prospect == Prospect.RESERVED || (suspects.isForLogin() && request.requestedUnit != UnitBitmap.NONE);
     }
 
     /** True if lost writes may have given the selected unit to somebody else, and the pool has yet to find that out. */
@@ -367,6 +383,7 @@ public final class AddressSelector {
                     && isUnrestricted
                     && !isKept(lease)
                     && !transaction.waits().keepsOut(lease, holder.subscriber())
+                    && !transaction.withholdings().keepsOut(lease, "", false)
                     && !isClaimedForOther(pool, former, holder, !acceptsSuspect)
                     && (acceptsSuspect
                             || (transaction.suspects().inferExpiry(lease) == null

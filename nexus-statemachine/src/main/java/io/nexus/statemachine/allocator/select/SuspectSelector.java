@@ -40,6 +40,7 @@ public final class SuspectSelector {
     private Function<UnitState, SuspectMatch> matches = unit -> SuspectMatch.OTHER_LINE;
     private boolean isForLogin;
     private @Nullable FormerRow taken;
+    private long takenWaitMillis;
     private boolean hasTakenOwn;
 
     public SuspectSelector(BatchTransaction transaction) {
@@ -53,6 +54,7 @@ public final class SuspectSelector {
         matches = unit -> SuspectMatch.OTHER_LINE;
         isForLogin = false;
         taken = null;
+        takenWaitMillis = 0;
         hasTakenOwn = false;
     }
 
@@ -111,11 +113,35 @@ public final class SuspectSelector {
             return reuse(probable.unit(), Math.max(1, former(probable).endedAtMillis() - ExpiryLimits.MILLIS_MAX));
         }
         UnitState first = first(pool, false);
-        return first != null
-                        && (reusableAtMillis(first) <= transaction.clockMillis()
-                                || matches.apply(first) != SuspectMatch.OTHER_LINE)
-                ? reuse(first.unit(), former(first).endedAtMillis())
-                : null;
+        if (first != null
+                && (reusableAtMillis(first) <= transaction.clockMillis()
+                        || matches.apply(first) != SuspectMatch.OTHER_LINE)) {
+            return reuse(first.unit(), former(first).endedAtMillis());
+        }
+        return withheldForName(pool);
+    }
+
+    /** A user name without a lease gets its withheld address although the line seems to be another, as it does with a new router. */
+    private AddressSelector.@Nullable Selection withheldForName(PoolState pool) {
+        for (UnitState unit : matching(pool, SuspectMatch.OTHER_LINE)) {
+            FormerRow former = former(unit);
+            if (former.withholding() != null && othersUseEndsMillis(unit) <= transaction.clockMillis()) {
+                return transaction.subscribers().count(pool, former.holder().subscriber()) == 0
+                        ? reuse(unit.unit(), transaction.clockMillis())
+                        : null;
+            }
+        }
+        return null;
+    }
+
+    /** Returns until when a claim, a listing or a disproved restart keeps the address even from its user name's other lines. */
+    private long othersUseEndsMillis(UnitState unit) {
+        Suspicion suspicion = Objects.requireNonNull(unit.suspicion());
+        return reusableAtMillis(
+                unit,
+                former(unit)
+                        .withSuspicion(suspicion.with(null).withoutStrictHold())
+                        .withQuarantine(0, false));
     }
 
     AddressSelector.Selection reuse(long unit, long sinceMillis) {
@@ -138,9 +164,19 @@ public final class SuspectSelector {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** After a clock step, a claim can outlast the time that the row has stored for it. */
+    /** A wait may end before or after the time that its last check has stored. */
     private long reusableAtMillis(UnitState unit) {
-        long reusableAt = former(unit).reusableAtMillis();
+        long waitMillis = transaction.withholdings().remainingMillis(unit);
+        FormerRow former = former(unit);
+        long reusableAt = reusableAtMillis(
+                unit,
+                former.withSuspicion(Objects.requireNonNull(former.suspicion()).with(null)));
+        return waitMillis == 0 ? reusableAt : Math.max(reusableAt, transaction.clockMillis() + waitMillis);
+    }
+
+    /** After a clock step, a claim can outlast the time that the row has stored for it. */
+    private long reusableAtMillis(UnitState unit, FormerRow former) {
+        long reusableAt = former.reusableAtMillis();
         ClaimLiveness liveness = transaction.claims().liveness(unit.pool());
         for (Claim claim : former(unit).claims().all()) {
             long remaining = liveness.remainingLiveMillis(claim);
@@ -158,6 +194,7 @@ public final class SuspectSelector {
             return;
         }
         taken = former(unit);
+        takenWaitMillis = transaction.withholdings().remainingMillis(unit);
         hasTakenOwn = matches.apply(unit) == SuspectMatch.OWN_LINE;
         if (!hasTakenOwn) {
             transaction.suspects().announce(RuleListener.SuspectEvent.REUSED, suspicion, unit);
@@ -193,6 +230,11 @@ public final class SuspectSelector {
     /** Returns the former row of the suspect unit that the command has allocated; null if it has allocated none. */
     public @Nullable FormerRow taken() {
         return taken;
+    }
+
+    /** Returns how much longer the {@link #taken} unit would have been withheld. */
+    public long takenWaitMillis() {
+        return takenWaitMillis;
     }
 
     /** True if the command has proved to come from the line of the {@link #taken} unit. */

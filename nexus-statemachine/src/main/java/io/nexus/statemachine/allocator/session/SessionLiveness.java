@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Interim-Updates of its BNG have arrived without an outage for 2.5 intervals since the session's last report. A
  *       live session would have reported twice in that time. The session must have reported on time once, and the
  *       other reports must have come by the <em>path</em> of its last one: the same node or RADIUS server.
- *   <li>The deadline is longer ago than {@link ExpiryLimits#silenceMillis}, so that the addresses of a dead BNG return.
+ *   <li>The deadline is longer ago than {@link ExpiryLimits#silenceMillis}, and the BNG sends other accounting. A silent BNG
+ *       keeps its sessions, unless the operator has set that limit.
  * </ul>
  *
  * <p>No session lapses while a node is out of touch, or for a lease time afterwards.
@@ -103,7 +104,7 @@ public class SessionLiveness {
         return usage.binding() != null && isInDoubt(usage);
     }
 
-    long remainingDoubtMillis(LeaseUsage usage) {
+    public long remainingDoubtMillis(LeaseUsage usage) {
         long since = usage.doubtSinceMillis();
         return since == 0 ? 0 : Math.max(0, silenceMillis() - (nowMillis - since));
     }
@@ -151,7 +152,9 @@ public class SessionLiveness {
     }
 
     public boolean isOverLimit(AccountingSession session) {
-        return nowMillis - session.expiresAtMillis() >= guard.limits().silenceMillis();
+        BngRow bng = bngs.apply(session.bng());
+        return nowMillis - session.expiresAtMillis() >= guard.limits().silenceMillis()
+                && !(guard.limits().keepsSilentBngs() && bng != null && bng.isSilent(nowMillis));
     }
 
     /** Returns the view in which every recorded session of a lease may be up, whatever Nexus has inferred. */

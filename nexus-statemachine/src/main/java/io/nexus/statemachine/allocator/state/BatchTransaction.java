@@ -274,7 +274,8 @@ public final class BatchTransaction implements AutoCloseable {
                     : row;
             disputed.add(new DisputedUnit(unitState.pool(), unitState.unit(), ended, foreign));
         }
-        FormerRow left = claims().protect(unitState, former, reason, endedAtMillis);
+        FormerRow left = withholdings()
+                .begin(unitState.pool(), claims().protect(unitState, former, reason, endedAtMillis), reason);
         Suspicion suspicion = left == null ? null : left.suspicion();
         if (suspicion != null && suspicion.isOfClaims()) {
             suspects.announce(RuleListener.SuspectEvent.INFERRED, suspicion, unitState);
@@ -345,6 +346,10 @@ public final class BatchTransaction implements AutoCloseable {
 
     public LeaseClaims claims() {
         return new LeaseClaims(this);
+    }
+
+    public Withholdings withholdings() {
+        return new Withholdings(this);
     }
 
     public StaticReservations statics() {

@@ -59,6 +59,9 @@ public final class ExpiryGuard {
     /** A leader proposes a tick after a minute without entries. */
     static final long IDLE_MILLIS_MAX = 90_000;
 
+    /** How often the leases that are set aside are examined again, because the silence limit may have passed. */
+    private static final long RECHECK_MILLIS = 3_600_000;
+
     /** Bounds the change set that activates the guard. The other BNGs get their rows when they report or are overdue. */
     private static final int INITIAL_BNG_ROWS_MAX = 4_096;
 
@@ -129,6 +132,9 @@ public final class ExpiryGuard {
         ExpiryGuardRow current = row;
         if (current == null) {
             return;
+        }
+        if (keepsSilentBngs() && previousMillis / RECHECK_MILLIS < clockMillis / RECHECK_MILLIS) {
+            expiry.resumeAll();
         }
         long graceEnds = current.graceEndsMillis();
         long overdue = clockMillis - PROPOSAL_MILLIS_MAX;
@@ -267,6 +273,12 @@ public final class ExpiryGuard {
     public long silenceMillis() {
         ExpiryGuardRow current = row;
         return (current == null ? ExpiryLimits.DEFAULT : current.limits()).silenceMillis();
+    }
+
+    /** See {@link ExpiryLimits#keepsSilentBngs}. */
+    public boolean keepsSilentBngs() {
+        ExpiryGuardRow current = row;
+        return current != null && current.limits().keepsSilentBngs();
     }
 
     /** Returns how long a BNG that synchronizes has been silent if it last called at this time. */

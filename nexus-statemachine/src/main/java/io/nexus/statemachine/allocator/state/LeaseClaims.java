@@ -11,6 +11,7 @@ import io.nexus.statemachine.allocator.session.EndEvidence;
 import io.nexus.statemachine.allocator.session.GrantRule;
 import io.nexus.statemachine.allocator.session.ReclaimRule;
 import io.nexus.statemachine.allocator.session.ReleaseRule;
+import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
@@ -23,6 +24,7 @@ import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.PoolRules;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.HistoryRow;
 import io.nexus.statemachine.rows.Suspicion;
@@ -537,6 +539,32 @@ public record LeaseClaims(BatchTransaction transaction) {
         } else if (claims.has(claim -> !EndEvidence.ofClaim(claim, liveness).isProbable())) {
             suspicion = suspicion.withOtherSession();
         }
+        for (Claim claim : claims.all()) {
+            suspicion = suspicion.withheldFor(elapsed, millisUntilReleasedDeadline(pool, lease, claim));
+        }
         return base.withSuspicion(suspicion.withClaims(claims, suspectMillis, liveMillis));
+    }
+
+    /**
+     * Returns how much longer a session may run whose claim a release of its lease or of its whole BNG has ended. A BNG that synchronizes
+     * has no deadline. It gets a lease time to send its table, unless it was silent at the release.
+     */
+    private long millisUntilReleasedDeadline(PoolState pool, AllocationRow lease, Claim claim) {
+        boolean isReleased = claim.end() == Claim.End.RELEASED || claim.end() == Claim.End.GATEWAY_RELEASED;
+        if (!isReleased || claim.otherHolder() != null || !transaction.rules().withholdsWithoutProof()) {
+            return 0;
+        }
+        long deadline = claim.expiresAtMillis() + claim.leaseMillis();
+        if (claim.isAt(lease.attachment().gateway()) && lease.isSynchronized()) {
+            BngRow bng = pool.bngTable().get(Bng.ofApi(claim.gateway()));
+            boolean wasSilent =
+                    bng != null && claim.expiresAtMillis() - bng.heard().untilMillis() > 2 * SyncCommand.OUTAGE_MILLIS;
+            deadline = wasSilent ? 0 : Math.max(deadline, claim.expiresAtMillis() + 2 * SyncCommand.OUTAGE_MILLIS);
+        } else if (claim.leaseMillis() == 0) {
+            return 0; // no renewal would ever show the session
+        } else if (claim.isAt(lease.attachment().gateway()) && lease.expiresAtMillis() != 0) {
+            deadline = Math.min(deadline, transaction.guard().clockSteps().deadlineMillis(lease));
+        }
+        return deadline + 1_000 - transaction.clockMillis(); // the BNG was told its deadline in whole seconds
     }
 }

@@ -305,6 +305,15 @@ public final class Rejections {
                 pool.entry().spec().id());
     }
 
+    public static Rejected mayBeInUse(PoolState pool, long unit) {
+        return Rejected.because(
+                Reason.ADDRESS_QUARANTINED,
+                "%1$s is withheld, because the session of another subscriber may still use it. `nexus explain %1$s` shows until when."
+                        + " If the BNGs show no such session, run `nexus pool release-suspects %2$s`.",
+                pool.plan().prefix(unit),
+                pool.entry().spec().id());
+    }
+
     /** Refuses to give waiting units up, for the same reason as {@link #suspectsRemain}. */
     public static Rejected waitsRemain(PoolState pool, long count) {
         return Rejected.because(

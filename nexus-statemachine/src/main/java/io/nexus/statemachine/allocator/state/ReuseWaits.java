@@ -162,6 +162,9 @@ public final class ReuseWaits {
                 break;
             }
             put(pool, unit, null);
+            if (pool.holds().suspects().contains((int) unit)) {
+                transaction.suspects().liftProven(transaction.unit(pool, unit));
+            }
             first = Math.min(first, unit);
             last = Math.max(last, unit);
         }

@@ -5,12 +5,14 @@ import static io.nexus.statemachine.allocator.session.Loops.filter;
 import static io.nexus.statemachine.rows.OptInRow.LOGIN_MILLIS_MAX;
 
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.OptInRow;
 import io.nexus.statemachine.rows.RowKeys;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records which RADIUS BNGs send session tables to a pool, and up to which time those tables prove that an unlisted address is unused.
@@ -54,17 +56,29 @@ public record SessionTables(BatchTransaction transaction, RowOverlay rows) {
 
     /** Gives up on the BNGs that have sent no table for {@code silent_bng_max}, and ends the waits that an earlier batch has left. */
     public void advance(PoolState pool) {
-        ExpiryGuard guard = transaction.guard();
         if (!pool.optedIn().isEmpty()) {
-            optOut(
-                    pool,
-                    row -> pool.isSealed()
-                            || guard.silentMillis(row.heardMillis())
-                                    > Math.max(
-                                            guard.silenceMillis(),
-                                            Math.max(row.patienceMillis(), TimeUnit.HOURS.toMillis(1))));
+            optOut(pool, row -> pool.isSealed() || hasGivenUpTables(pool, row));
         }
         transaction.waits().endProven(pool);
+    }
+
+    /** A BNG that sends no accounting either is silent, and its sessions may go on. One that is back first gets time for a table. */
+    private boolean hasGivenUpTables(PoolState pool, OptInRow row) {
+        ExpiryGuard guard = transaction.guard();
+        long patienceMillis = Math.max(row.patienceMillis(), TimeUnit.HOURS.toMillis(1));
+        return guard.silentMillis(row.heardMillis()) > Math.max(guard.silenceMillis(), patienceMillis)
+                && (!guard.keepsSilentBngs()
+                        || !row.usesPool()
+                        || any(
+                                pool.bngs().all(),
+                                bng -> row.mayBe(bng)
+                                        && isHeardFor(pool.bngTable().get(bng), patienceMillis)));
+    }
+
+    private boolean isHeardFor(@Nullable BngRow bng, long millis) {
+        return bng != null
+                && !bng.isSilent(transaction.clockMillis())
+                && bng.heard().untilMillis() - bng.heard().sinceMillis() > millis;
     }
 
     /** Notes a login or report. A BNG that has a session in the pool has been noted already. */

@@ -1,5 +1,8 @@
 package io.nexus.statemachine.allocator.state;
 
+import static io.nexus.statemachine.allocator.session.Loops.all;
+import static io.nexus.statemachine.allocator.session.Loops.any;
+
 import io.nexus.statemachine.allocator.index.UnitBitmap;
 import io.nexus.statemachine.allocator.session.EndEvidence;
 import io.nexus.statemachine.allocator.session.RuleListener;
@@ -32,6 +35,7 @@ import org.roaringbitmap.RoaringBitmap;
  * its session's Stop names it         confirm       as after a Stop
  * a report disproves the restart      doubtRestart  suspect, and reserved for its line
  * the operator lifts the suspicion    release       as after a Stop
+ * its wait is checked                 see {@link Withholdings}
  * a login selects it                  see {@code SuspectSelector}
  * silent_bng_max passes               see {@code ReleaseHandler}
  * </pre>
@@ -135,6 +139,23 @@ public final class SuspectAddresses {
         return units.getCardinality();
     }
 
+    /** Lifts the suspicion of an address that two tables of each BNG have lacked, unless a BNG without tables may be using it. */
+    void liftProven(UnitState unit) {
+        Suspicion suspicion = unit.suspicion();
+        if (suspicion != null
+                && transaction.rules().withholdsWithoutProof()
+                && suspicion.lease().claims().all().isEmpty()
+                && suspicion.listedUntilMillis() == 0
+                && sendsTables(unit.pool(), suspicion.bng())
+                && all(suspicion.lease().usage().sessions(), session -> sendsTables(unit.pool(), session.bng()))) {
+            lift(unit);
+        }
+    }
+
+    private static boolean sendsTables(PoolState pool, Bng bng) {
+        return any(pool.optedIn().all(), row -> row.usesPool() && row.mayBe(bng));
+    }
+
     void lift(UnitState unit) {
         FormerRow former = Objects.requireNonNull(unit.former());
         FormerRow hold = ReleasePolicy.restricted(unit, former.withoutSuspicion(), transaction);
@@ -147,12 +168,20 @@ public final class SuspectAddresses {
 
     /** Ends a lease by this inference, or with null by proof. */
     public void end(UnitState lease, EndReason reason, @Nullable Suspicion suspicion) {
-        FormerRow former = ReleasePolicy.released(lease, transaction.clockMillis(), transaction);
-        if (overrides(suspicion, former)) {
-            former = ReleasePolicy.suspect(lease, Objects.requireNonNull(suspicion), transaction);
+        FormerRow former = left(lease, suspicion);
+        if (suspicion != null && former != null && suspicion.equals(former.suspicion())) {
             announce(SuspectEvent.INFERRED, suspicion, lease);
         }
         transaction.end(lease, former, reason);
+    }
+
+    /** Returns the row that {@link #end} leaves if the lease has no claims. This changes nothing. */
+    @Nullable
+    FormerRow left(UnitState lease, @Nullable Suspicion suspicion) {
+        FormerRow former = ReleasePolicy.released(lease, transaction.clockMillis(), transaction);
+        return overrides(suspicion, former)
+                ? ReleasePolicy.suspect(lease, Objects.requireNonNull(suspicion), transaction)
+                : former;
     }
 
     /** A strict quarantine protects better than any suspicion, and one that outlasts the lease better than a probable end. */
@@ -214,7 +243,8 @@ public final class SuspectAddresses {
 
     /** True if less than half of the silence limit remains of the suspicion. A renewal at every report would cost a write each. */
     public boolean isHalfOver(UnitState unit) {
-        return missingMillis(unit) > transaction.guard().silenceMillis() / 2;
+        return missingMillis(unit) > transaction.guard().silenceMillis() / 2
+                || transaction.withholdings().isHalfOver(unit);
     }
 
     /**
@@ -243,7 +273,11 @@ public final class SuspectAddresses {
     /** Lets the suspicion last for the silence limit from now. */
     public void renew(UnitState unit) {
         long missingMillis = missingMillis(unit);
-        update(unit, suspicion -> suspicion.withOtherSession().lasting(suspicion.millis() + missingMillis));
+        update(
+                unit,
+                suspicion -> transaction
+                        .withholdings()
+                        .renewed(unit, suspicion.withOtherSession().lasting(suspicion.millis() + missingMillis)));
     }
 
     private long missingMillis(UnitState unit) {

@@ -133,11 +133,12 @@ final class ClaimSweeper {
         visit(List.of(pool), 0, any -> denied, unit -> endUnlisted(unit, answer));
     }
 
-    /** Lets the claims of BNGs lapse that have been silent for {@code silent_bng_max}. After an outage, they get time to call. */
+    /** Lets the claims of BNGs lapse that have been silent for a configured {@code silent_bng_max}. After an outage, they get time to call. */
     void endSilent(PoolState pool) {
         long now = transaction.clockMillis();
         ExpiryGuardRow guard = Objects.requireNonNull(transaction.guard().row());
         if (pool.isSealed()
+                || guard.limits().keepsSilentBngs()
                 || now - guard.outageEndedMillis()
                         < Math.max(guard.limits().graceMillis(), SyncCommand.OUTAGE_MILLIS)) {
             return;

@@ -342,7 +342,12 @@ final class ListedAddress {
                                     ? before
                                     : before.isFromUnprovenStop()
                                             ? before.lasting(elapsed + ListingMarks.leaseMillis(pool))
-                                            : probableEnd(before.lease(), elapsed, before.hasStrictHold()));
+                                            : transaction
+                                                    .withholdings()
+                                                    .afterTable(
+                                                            unit,
+                                                            probableEnd(
+                                                                    before.lease(), elapsed, before.hasStrictHold())));
         }
         return Verdict.ENDED;
     }

@@ -96,6 +96,8 @@ record ListingHandler(SyncHandler.Context context, LearningHandler learning, Poo
             if (unit != UnitBitmap.NONE
                     && (pool.isAllocated(unit)
                             || pool.isFormer(unit)
+                            || (pool.waits().contains(unit)
+                                    && context.transaction().rules().withholdsWithoutProof())
                             || !pool.plan().isWithheld(unit))) {
                 ListedAddress address = address(unit);
                 findings.add(address.finding(apply(address, entry.subscriber())));

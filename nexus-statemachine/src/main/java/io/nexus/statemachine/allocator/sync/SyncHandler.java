@@ -98,18 +98,21 @@ public final class SyncHandler {
         }
         ExpiryGuard guard = transaction.guard();
         long silenceMillis = Math.max(TableReceiver.TOKEN_MILLIS_MAX, guard.silenceMillis());
+        long patienceMillis = guard.keepsSilentBngs() ? Long.MAX_VALUE : silenceMillis;
         for (SyncRow row : List.copyOf(rows.all())) {
             if (row.current().pages() > 0 && now - row.current().token().atMillis() > TableReceiver.TOKEN_MILLIS_MAX) {
                 rows.close(row, Phase.VOID);
             } else if (row.current().pages() == 0
-                    && (guard.silentMillis(row.caller().calledAtMillis()) > silenceMillis || isUnneeded(row))) {
+                    && (guard.silentMillis(row.caller().calledAtMillis())
+                                    > (hasClaims(row) ? patienceMillis : silenceMillis)
+                            || isUnneeded(row))) {
                 rows.remove(row);
             }
         }
         for (PoolState pool : state.pools.values()) {
             parts.sweeper.endSilent(pool);
             parts.awaited.stopAwaiting(
-                    pool, each -> pool.isSealed() || guard.silentMillis(each.sinceMillis()) > silenceMillis);
+                    pool, each -> pool.isSealed() || guard.silentMillis(each.sinceMillis()) > patienceMillis);
         }
         guard.endCommand();
     }
@@ -119,9 +122,13 @@ public final class SyncHandler {
         return transaction.rules().checksTables()
                 && now - row.caller().calledAtMillis() > 2 * SyncCommand.OUTAGE_MILLIS
                 && row.unplacedRanges().ranges().isEmpty()
-                && !any(
-                        state.pools.values(),
-                        pool -> pool.bngs().claims().contains(row.key().gateway()));
+                && !hasClaims(row);
+    }
+
+    private boolean hasClaims(SyncRow row) {
+        return any(
+                state.pools.values(),
+                pool -> pool.bngs().claims().contains(row.key().gateway()));
     }
 
     /** Notes any other request of a BNG. Returns true if the BNG synchronizes, so that a grant gets no deadline. */
@@ -167,7 +174,12 @@ public final class SyncHandler {
         PoolState pool = state.pools.get(release.instance());
         if (pool != null && release.isOfEverything()) {
             parts.awaited.stopAwaiting(pool, each -> each.bng().gateway().equals(release.gateway()));
-            transaction.tables().optOut(pool, row -> row.isCalled(release.gateway()));
+            transaction
+                    .tables()
+                    .optOut(
+                            pool,
+                            row -> row.isCalled(release.gateway())
+                                    && !(transaction.rules().withholdsWithoutProof() && row.hasRecentTable(now)));
         }
     }
 

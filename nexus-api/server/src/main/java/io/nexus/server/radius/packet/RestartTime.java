@@ -33,11 +33,4 @@ public record RestartTime(long millis, long latestMillis, boolean isStated) {
         long millis = Math.max(1, received - Math.max(delay, eventAge) - SLACK_MILLIS);
         return new RestartTime(millis, millis, true);
     }
-
-    /** True if the BNG has dated the packet. FreeRADIUS adds a current Event-Timestamp to one that has none. */
-    public static boolean isIn(RadiusPacket packet, long nowMillis) {
-        boolean hasOwnTimestamp = packet.text(RadiusPacket.MODE).equals("proxy")
-                && Math.abs(nowMillis - packet.eventSeconds() * MILLIS_PER_SECOND) <= EVENT_AGE_MILLIS_MAX;
-        return hasOwnTimestamp || !packet.text("Acct-Delay-Time").isEmpty() || of(packet, nowMillis).isStated;
-    }
 }

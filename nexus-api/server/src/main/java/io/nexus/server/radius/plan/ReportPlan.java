@@ -22,14 +22,12 @@ import io.nexus.statemachine.model.RadiusAttribute;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
 import io.nexus.statemachine.rows.AllocationRow;
-import io.nexus.statemachine.rows.FormerRow;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -70,25 +68,6 @@ public final class ReportPlan {
     }
 
     // Before the rounds
-
-    /**
-     * Returns the BNG whose restart this report disproves, as far as the replica shows; null if there is none. For example, an
-     * Accounting-On has ended a lease, and its session then reports an Acct-Session-Time that reaches back before that packet.
-     */
-    public @Nullable Bng disprovedRestart(Subscriber holder, long nowMillis) {
-        long sentAt = nowMillis - TimeUnit.SECONDS.toMillis(packet.delaySeconds);
-        for (StoredUnit unit : holder.units()) {
-            if (unit.row() instanceof FormerRow ended
-                    && ended.suspicion() != null
-                    && ended.suspicion().trustsRestart()
-                    && ended.suspicion().isDisprovedBy(sentAt, ended.endedAtMillis())
-                    && packet.report.beganAtMillis() <= ended.endedAtMillis()
-                    && listsSession(unit)) {
-                return ended.suspicion().bng();
-            }
-        }
-        return null;
-    }
 
     /** True if the session may use a pool that this node does not know yet. A Stop too must reach it, or its late Start would win. */
     public boolean isNewSession() {
