@@ -1,5 +1,8 @@
 package io.nexus.server.node;
 
+import io.nexus.cluster.membership.bootstrap.PlaintextCallerCheck;
+import io.nexus.cluster.peer.tls.RefusalLog;
+import java.net.InetAddress;
 import io.nexus.cluster.common.Warning;
 import io.nexus.cluster.common.Warning.Kind;
 import io.nexus.cluster.common.concurrent.ShutdownSequence;
@@ -192,7 +195,14 @@ public final class NexusNode implements AutoCloseable {
                 base.identity(),
                 List.of(bootstrap.service(), bootstrap.addressService()),
                 peerCalls,
-                bootstrap.authorizer()));
+                bootstrap.authorizer(),
+                access.config().authentication().admitsEverybody()
+                        ? null
+                        : new PlaintextCallerCheck(
+                                base.identity(),
+                                bootstrap.config(),
+                                new RefusalLog(meters, PeerTlsSetup.auditTo(base.auditLog()), System::nanoTime),
+                                InetAddress::getAllByName)));
         peerServer.start();
         Services services = new Services(base, ready, version);
         Endpoints servers = new Endpoints(base, services, ready, access);

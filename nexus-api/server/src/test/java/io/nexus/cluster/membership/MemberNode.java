@@ -97,7 +97,7 @@ final class MemberNode {
                 identity,
                 List.of(entrance.service()),
                 ForkJoinPool.commonPool(),
-                null);
+                null, null);
         try {
             server.start();
         } catch (IOException e) {

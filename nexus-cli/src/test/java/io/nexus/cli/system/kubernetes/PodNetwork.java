@@ -9,7 +9,7 @@ import java.util.Optional;
  * Network namespaces on one bridge. The bridge has a namespace of its own, in which clients and probes run, so nothing
  * is connected to this machine's network. No address is used twice.
  */
-final class PodNetwork implements AutoCloseable {
+public final class PodNetwork implements AutoCloseable {
     private static final String SUBNET = "10.79.0.";
     private static final String UNUSED_MAC = "02:4e:58:00:00:fe";
 
@@ -17,28 +17,28 @@ final class PodNetwork implements AutoCloseable {
     private final List<Endpoint> endpoints = new ArrayList<>();
     private int addressesUsed;
 
-    record Endpoint(String namespace, String address) {
-        List<String> enter() {
+    public record Endpoint(String namespace, String address) {
+        public List<String> enter() {
             return PodNetwork.enter(namespace);
         }
     }
 
     /** Returns why this process cannot create namespaces, or empty if it can. */
-    static Optional<String> problem() {
+    public static Optional<String> problem() {
         return Shell.attempt("unshare", "--net", "--mount", "--pid", "--fork", "ip", "link", "add", "type", "veth");
     }
 
-    PodNetwork() {
+    public PodNetwork() {
         Shell.run("ip", "netns", "add", hub);
         ip(hub, "link add name br0 up type bridge");
         ip(hub, "addr add " + SUBNET + "254/24 dev br0");
     }
 
-    List<String> enterHub() {
+    public List<String> enterHub() {
         return enter(hub);
     }
 
-    Endpoint attach() {
+    public Endpoint attach() {
         int host = ++addressesUsed;
         Endpoint endpoint = new Endpoint(hub + "-" + host, SUBNET + host);
         Shell.run("ip", "netns", "add", endpoint.namespace);

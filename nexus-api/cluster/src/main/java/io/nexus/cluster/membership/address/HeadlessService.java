@@ -59,10 +59,13 @@ public final class HeadlessService {
      */
     public static Optional<HeadlessService> of(
             PeerAddresses peers, Resolver resolver, BiFunction<String, String, CompletableFuture<HelloReply>> hello) {
+        return nameOf(peers).map(name -> new HeadlessService(name, peers, resolver, hello));
+    }
+
+    /** Returns the service's DNS name if all peers are named like pods of one service. */
+    public static Optional<String> nameOf(PeerAddresses peers) {
         Set<String> names = peers.all().stream().map(HeadlessService::serviceOf).collect(Collectors.toSet());
-        return names.size() == 1 && !names.contains("")
-                ? Optional.of(new HeadlessService(names.iterator().next(), peers, resolver, hello))
-                : Optional.empty();
+        return names.size() == 1 && !names.contains("") ? names.stream().findFirst() : Optional.empty();
     }
 
     /** Returns the empty string if the address is not that of a pod. */

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Binds the TLS calls on the peer port to the caller's certificate: it must identify the member whose id the call
  * claims. {@link BootstrapCallPolicy} has the rules for callers that are not members yet. Plaintext calls, which the
- * port accepts only during a migration, pass unchecked.
+ * port accepts only during a migration, are left to {@link PlaintextCallerCheck}.
  */
 public final class PeerAuthorizer extends ServerTransportFilter implements ServerInterceptor {
     public static final String PORT = "peer";

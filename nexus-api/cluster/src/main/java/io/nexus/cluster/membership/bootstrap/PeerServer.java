@@ -43,13 +43,15 @@ public final class PeerServer implements AutoCloseable {
      * @param listen the address to bind; port 0 selects a free port
      * @param executor runs the services that may block; this object does not close it
      * @param authorizer null if this node has no certificate
+     * @param plaintextCheck null if the operator has opened this node to everybody
      */
     public PeerServer(
             InetSocketAddress listen,
             NodeIdentity identity,
             List<BindableService> services,
             Executor executor,
-            @Nullable PeerAuthorizer authorizer) {
+            @Nullable PeerAuthorizer authorizer,
+            @Nullable PlaintextCallerCheck plaintextCheck) {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(listen)
                 .executor(executor)
                 .callExecutor(new EventLoopDispatch())
@@ -60,6 +62,9 @@ public final class PeerServer implements AutoCloseable {
                 .keepAliveTimeout(MIN_KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                 .flowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES);
+        if (plaintextCheck != null) {
+            builder.intercept(plaintextCheck);
+        }
         if (authorizer != null) {
             authorizer.install(builder);
         }

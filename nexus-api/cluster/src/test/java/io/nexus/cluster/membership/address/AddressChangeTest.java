@@ -284,7 +284,7 @@ final class AddressChangeTest {
                     identity,
                     List.of(entrance.service(), entrance.addressService()),
                     ForkJoinPool.commonPool(),
-                    null);
+                    null, null);
             server.start();
             running.add(this);
         }
