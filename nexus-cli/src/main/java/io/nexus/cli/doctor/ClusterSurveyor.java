@@ -1,5 +1,7 @@
 package io.nexus.cli.doctor;
 
+import static io.nexus.cli.common.ServerAddresses.isLoopback;
+
 import io.nexus.api.client.ClientSecurity;
 import io.nexus.api.client.node.HostAndPort;
 import io.nexus.api.v1.NodeStatus;
@@ -124,10 +126,6 @@ public final class ClusterSurveyor {
                 .setResult(PortProbe.Result.WRONG_SERVICE)
                 .setDetail("node " + found.name() + " responds")
                 .build();
-    }
-
-    private static boolean isLoopback(String address) {
-        return address.matches("(127(\\.\\d+){3}|localhost|\\[::1]|\\[(0:){7}1]):\\d+");
     }
 
     /** A node that lets the system pick a port advertises port 0. */

@@ -70,7 +70,8 @@ class UnsecuredNodeSystemTest {
         machine.start(launcher, Map.of()).awaitReady();
         String address = machine.endpoint.address();
         curl(machine.shell(), "localhost:9001/api/v1/pools", "--json", "{\"id\":\"p\",\"cidr\":\"100.64.0.0/24\"}");
-        eventually(() -> assertThat(allocate(machine.shell(), "localhost", "ann")).contains("100.64.0."));
+        eventually(
+                () -> assertThat(allocate(machine.shell(), "localhost", "ann")).contains("100.64.0."));
 
         String refusal = curl(remote, address + LIST);
         assertSoftly(softly -> {
@@ -148,13 +149,26 @@ class UnsecuredNodeSystemTest {
         second.start(launcher, second.named(TWO_PEERS)).awaitReady();
         first.awaitReady();
 
+        first.operator().succeed("pool", "create", "p", "100.64.0.0/24");
+        eventually(
+                () -> assertThat(allocate(second.shell(), "localhost", "ann")).contains("100.64.0."));
+        for (Machine machine : List.of(first, second)) {
+            assertThat(machine.operator().succeed("export")).contains("ann");
+        }
+        first.operator().succeed("backup", dir.resolve("backup").toString());
+
         third.start(launcher, third.named(TWO_PEERS));
         eventually(() -> assertThat(curl(third.shell(), "localhost:9001/ready"))
                 .contains("source address " + third.endpoint.address() + " belongs to no member"));
         third.node.kill();
 
         third.operator()
-                .succeed("join", "nexus-0.nexus:9000", "--token", first.operator().token("localhost:9000"), "--prepare");
+                .succeed(
+                        "join",
+                        "nexus-0.nexus:9000",
+                        "--token",
+                        first.operator().token("localhost:9000"),
+                        "--prepare");
         third.start(launcher, third.named(TWO_PEERS)).awaitReady();
     }
 
@@ -182,6 +196,8 @@ class UnsecuredNodeSystemTest {
 
         first.start(launcher, first.named(TWO_PEERS)).awaitReady();
         assertThat(curl(remote, first.endpoint.address() + LIST)).startsWith("HTTP/1.1 200");
+        eventually(() -> first.operator().succeed("upgrade", "finalize"));
+        first.operator().succeed("key", "revoke", "bngs");
     }
 
     /** A network namespace with a host name, in which one node runs at a time. */
@@ -223,7 +239,8 @@ class UnsecuredNodeSystemTest {
         }
 
         void awaitReady() {
-            eventually(() -> assertThat(curl(shell(), "localhost:9001/writable")).startsWith("HTTP/1.1 200"));
+            eventually(
+                    () -> assertThat(curl(shell(), "localhost:9001/writable")).startsWith("HTTP/1.1 200"));
         }
 
         Operator operator() {
@@ -238,7 +255,11 @@ class UnsecuredNodeSystemTest {
     }
 
     private static String allocate(List<String> from, String host, String subscriber) {
-        return curl(from, host + ":9001/allocate", "--json", "{\"pool_id\":\"p\",\"subscriber_id\":\"" + subscriber + "\"}");
+        return curl(
+                from,
+                host + ":9001/allocate",
+                "--json",
+                "{\"pool_id\":\"p\",\"subscriber_id\":\"" + subscriber + "\"}");
     }
 
     /** Sends one empty message, and returns the headers, the messages and the trailers of the response. */

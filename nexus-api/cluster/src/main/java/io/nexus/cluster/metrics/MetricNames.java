@@ -326,7 +326,10 @@ public final class MetricNames {
                     "credential",
                     "role"),
             counter(TLS_HANDSHAKE_FAILURES, "Failed or timed-out TLS handshakes of incoming connections", "port"),
-            counter(PEER_REFUSALS, "Calls refused because the certificate or address identifies no member, or another one", "port"),
+            counter(
+                    PEER_REFUSALS,
+                    "Calls refused because the certificate or address identifies no member, or another one",
+                    "port"),
             counter(
                     METRICS_CAPPED,
                     "Updates counted under _other, and series omitted from a scrape, because of the series limit"),

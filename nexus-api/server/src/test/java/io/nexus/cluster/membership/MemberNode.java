@@ -97,7 +97,8 @@ final class MemberNode {
                 identity,
                 List.of(entrance.service()),
                 ForkJoinPool.commonPool(),
-                null, null);
+                null,
+                null);
         try {
             server.start();
         } catch (IOException e) {

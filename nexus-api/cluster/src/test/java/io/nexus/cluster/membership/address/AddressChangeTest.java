@@ -284,7 +284,8 @@ final class AddressChangeTest {
                     identity,
                     List.of(entrance.service(), entrance.addressService()),
                     ForkJoinPool.commonPool(),
-                    null, null);
+                    null,
+                    null);
             server.start();
             running.add(this);
         }

@@ -134,7 +134,8 @@ public final class FoundingNode implements AutoCloseable {
                     List.of(new ClusterPeerEndpoint(
                             founding.responder(), DiskMarks.open(directory.resolve("marks"), identity.nodeId()))),
                     ForkJoinPool.commonPool(),
-                    null, null);
+                    null,
+                    null);
             try {
                 server.start();
             } catch (IOException e) {

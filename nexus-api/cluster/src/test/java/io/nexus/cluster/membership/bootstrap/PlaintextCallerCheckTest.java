@@ -117,8 +117,8 @@ class PlaintextCallerCheckTest {
                     .isNull();
             assertThat(check.refusal(elsewhere, header(PeerDialer.NODE, JOINED), isBootstrapCall))
                     .isNull();
-            for (Metadata guess : List.of(
-                    new Metadata(), header(PeerDialer.CLUSTER, ""), header(PeerDialer.NODE, "n4.example"))) {
+            for (Metadata guess :
+                    List.of(new Metadata(), header(PeerDialer.CLUSTER, ""), header(PeerDialer.NODE, "n4.example"))) {
                 assertThat(check.refusal(elsewhere, guess, isBootstrapCall)).doesNotContain(CLUSTER, SELF, JOINED);
             }
         }
