@@ -164,15 +164,16 @@ security:
   # TLS on the gRPC and HTTP ports. optional also accepts plaintext. auto: require if tls_cert is
   # set. (choice of auto, optional, require; NEXUS_CLIENT_TLS)
   client_tls: auto
-  # Client authentication. optional permits every call that has no credentials. auto: require if
-  # tls_cert or admin_key_hashes is set, otherwise off. (choice of auto, off, optional, require;
-  # NEXUS_AUTH)
+  # Client authentication. off permits every call, and optional every call that has no credentials.
+  # auto: require if tls_cert or admin_key_hashes is set; otherwise only callers on loopback need no
+  # credential. (choice of auto, off, optional, require; NEXUS_AUTH)
   auth: auto
   # SHA-256 hashes of admin API keys that this node accepts besides those stored in the cluster.
   # (list of SHA-256 hashes in hex; NEXUS_ADMIN_KEY_HASHES)
   admin_key_hashes: []
   # Names accepted in the HTTP Host header, against DNS rebinding. IP addresses and localhost are
-  # always accepted. Empty: any name. (list of host names; NEXUS_ALLOWED_HOSTS)
+  # always accepted. Empty: any name, except for callers on loopback of a node without security
+  # settings. (list of host names; NEXUS_ALLOWED_HOSTS)
   allowed_hosts: []
   # Requests per second on this node for each identity that has no limit of its own. 0: unlimited.
   # (whole number from 0 to 10000000; NEXUS_RATE_LIMIT)
@@ -181,8 +182,8 @@ security:
   # credentials, which may have been revoked meanwhile. (duration from 5s to 720h;
   # NEXUS_REVOCATION_WINDOW)
   revocation_window: 1h
-  # File of the audit log. Empty: audit/audit.log in the data directory, or none if auth is off.
-  # (path of a file, relative to this file; NEXUS_AUDIT_LOG)
+  # File of the audit log. Empty: audit/audit.log in the data directory if auth is optional or
+  # require, otherwise none. (path of a file, relative to this file; NEXUS_AUDIT_LOG)
   audit_log: ""
   # Size at which the audit log is rotated. (size from 64KiB to 10GiB; NEXUS_AUDIT_LOG_BYTES)
   audit_log_bytes: 64MiB

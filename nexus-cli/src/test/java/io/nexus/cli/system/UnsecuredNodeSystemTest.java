@@ -149,7 +149,7 @@ class UnsecuredNodeSystemTest {
         second.start(launcher, second.named(TWO_PEERS)).awaitReady();
         first.awaitReady();
 
-        first.operator().succeed("pool", "create", "p", "100.64.0.0/24");
+        first.operator().succeed("pool", "create", "p", "--cidr", "100.64.0.0/24");
         eventually(
                 () -> assertThat(allocate(second.shell(), "localhost", "ann")).contains("100.64.0."));
         for (Machine machine : List.of(first, second)) {
