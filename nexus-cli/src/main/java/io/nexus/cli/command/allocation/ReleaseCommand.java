@@ -1,10 +1,13 @@
 package io.nexus.cli.command.allocation;
 
 import io.nexus.api.client.NexusClient;
+import io.nexus.api.v1.AddressReuse;
 import io.nexus.api.v1.BngPool;
 import io.nexus.api.v1.BngStatus;
+import io.nexus.api.v1.GetPoolRequest;
 import io.nexus.api.v1.ListBngsRequest;
 import io.nexus.api.v1.ListBngsResponse;
+import io.nexus.api.v1.OptedInBng;
 import io.nexus.api.v1.PoolRelease;
 import io.nexus.api.v1.ReleaseAllRequest;
 import io.nexus.api.v1.ReleaseGatewayRequest;
@@ -27,6 +30,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -185,6 +189,31 @@ public final class ReleaseCommand implements Callable<Integer> {
                                     .map(ReleaseCommand::describeWait)
                                     .orElse(""));
         }
+        for (BngStatus bng : meant) {
+            for (BngPool part : bng.getPoolsList()) {
+                GetPoolRequest read =
+                        GetPoolRequest.newBuilder().setId(part.getPoolId()).build();
+                requireNoRecentTable(
+                        bngId, bng, server.call(client -> client.getPool(read)).getReuse());
+            }
+        }
+    }
+
+    /** A BNG whose tables arrive is running, and only its accounting has failed. */
+    static void requireNoRecentTable(String bngId, BngStatus bng, AddressReuse reuse) {
+        for (OptedInBng sender : reuse.getBngsList()) {
+            boolean isSame = bng.getIdentitiesList().stream()
+                    .flatMap(each -> Stream.of(each.getName(), each.getIpv4(), each.getIpv6()))
+                    .anyMatch(label -> !label.isEmpty() && label.equals(sender.getName()));
+            if (isSame && sender.getLastTableMs() != 0 && !sender.getOverdue()) {
+                throw new CommandException(
+                        ExitCode.REFUSED,
+                        "BNG " + bngId + " is not silent, because its session table of "
+                                + Texts.time(sender.getLastTableMs() / 1_000)
+                                + " has arrived. Nothing was released. Repair its accounting or, if it has been switched off"
+                                + " since, wait until it has missed three tables.");
+            }
+        }
     }
 
     /** An alert calls one of these BNGs silent, so "is not silent" would seem to contradict it. */
@@ -244,8 +273,8 @@ public final class ReleaseCommand implements Callable<Integer> {
                         : ", and " + kept + (kept == 1 ? " address" : " addresses") + " that it kept without a lease")
                 + ".");
         if (response.getReleased() + kept > 0) {
-            server.print("warning: a session that is still up keeps using its address, which Nexus may give to another"
-                    + " subscriber until that session reports again.");
+            server.print("warning: a session that is still up keeps using its address. Nexus withholds the"
+                    + " address until that session would have reported, unless the BNG is silent.");
         }
         return 0;
     }
