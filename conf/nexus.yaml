@@ -111,11 +111,11 @@ limits:
   watch_window: 32MiB
 
 leases:
-  # How long a silent BNG keeps its leases. For RADIUS, this time starts when a lease expires
-  # without an Interim-Update. For a BNG that synchronizes, it starts at the last call. Leases that
-  # an API client renews expire on time. It is also how long an address stays suspect afterwards.
-  # (duration from 0s to 8760h; NEXUS_SILENT_BNG_MAX)
-  silent_bng_max: 168h
+  # With auto, a silent BNG keeps its leases until it returns or you release them, and an address
+  # stays suspect for a week after its lease has ended without proof. A duration replaces that week,
+  # and also lets other subscribers get the addresses of a BNG that has been silent for that long.
+  # (duration from 0s to 8760h, or auto; NEXUS_SILENT_BNG_MAX)
+  silent_bng_max: auto
   # How long after an outage of the cluster an API lease that ran out meanwhile can still be
   # renewed. (duration from 0s to 24h; NEXUS_OUTAGE_GRACE)
   outage_grace: 5m

@@ -131,7 +131,7 @@ final class BngAlerts {
         }
         return ", and keeps " + holdings(bng.leases(), bng.kept()) + "."
                 + (bng.isOnApi()
-                        ? " Even a full pool spares its addresses for silent_bng_max. If it is running, repair its"
+                        ? " Even a full pool spares its addresses. If it is running, repair its"
                                 + " connection to the API, and check that the scope of its key still has its pools."
                         : " If it is running, repair its accounting.");
     }

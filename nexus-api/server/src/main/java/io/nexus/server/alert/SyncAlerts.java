@@ -66,7 +66,7 @@ final class SyncAlerts {
                         label,
                         "The calls of " + name + " no longer reach pool " + pool)
                 .setAdvice("The BNG keeps " + BngAlerts.holdings(part.leases(), part.kept())
-                        + " there. After silent_bng_max without a call, other subscribers can get these addresses. If the"
+                        + " there. No other subscriber gets these addresses, even after their sessions have ended. If the"
                         + " pool has left the scope of the BNG's key, put it back on its ISP or pool group, and drain it"
                         + " instead. Release the addresses only if those sessions have ended: the release also frees"
                         + " addresses that are in use.")

@@ -160,11 +160,11 @@ public enum ConfigKey {
             "Heap for recent changes of all segments. A watcher that falls further behind must" + " resynchronize."),
     SILENT_BNG_MAX(
             "leases.silent_bng_max",
-            ValueKind.duration("0s", "8760h"),
-            "168h",
-            "How long a silent BNG keeps its leases. For RADIUS, this time starts when a lease expires without an"
-                    + " Interim-Update. For a BNG that synchronizes, it starts at the last call. Leases that an API client"
-                    + " renews expire on time. It is also how long an address stays suspect afterwards."),
+            ValueKind.orAuto(ValueKind.duration("0s", "8760h")),
+            "auto",
+            "With auto, a silent BNG keeps its leases until it returns or you release them, and an address stays"
+                    + " suspect for a week after its lease has ended without proof. A duration replaces that week, and"
+                    + " also lets other subscribers get the addresses of a BNG that has been silent for that long."),
     OUTAGE_GRACE(
             "leases.outage_grace",
             ValueKind.duration("0s", "24h"),

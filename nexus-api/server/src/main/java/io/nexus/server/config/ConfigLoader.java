@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -178,6 +177,11 @@ public final class ConfigLoader {
             errors.add(ConfigKey.AUTO_JOIN.path() + ": needs " + ConfigKey.PEERS.path()
                     + "; otherwise every node would bootstrap its own cluster");
         }
+        if (silentBngMax().equals(Optional.of(Duration.ofDays(7)))) {
+            warnings.add(ConfigKey.SILENT_BNG_MAX.path()
+                    + " is set to a week, as in the sample file of earlier versions. Remove"
+                    + " it, or other subscribers can get the addresses of a BNG that has been silent for a week.");
+        }
         Stream<ConfigKey> addresses =
                 Stream.of(ConfigKey.GRPC_ADDR, ConfigKey.HTTP_ADDR, ConfigKey.PEER_ADDR, ConfigKey.RAFT_ADDR);
         List<ConfigKey> earlierKeys = new ArrayList<>();
@@ -239,6 +243,10 @@ public final class ConfigLoader {
         return Boolean.parseBoolean(get(ConfigKey.AUTO_JOIN));
     }
 
+    private Optional<Duration> silentBngMax() {
+        return get(ConfigKey.SILENT_BNG_MAX);
+    }
+
     private NodeConfig config() {
         int replication = get(ConfigKey.REPLICATION);
         Optional<Integer> segments = get(ConfigKey.SEGMENTS);
@@ -281,13 +289,11 @@ public final class ConfigLoader {
                 new NodeConfig.Snapshots(get(ConfigKey.SNAPSHOT_LOG_BYTES), get(ConfigKey.SNAPSHOT_INTERVAL)),
                 new SecuritySection(values).config(),
                 new ExpiryLimits(
-                        this.<Duration>get(ConfigKey.SILENT_BNG_MAX).toMillis(),
+                        silentBngMax().map(Duration::toMillis).orElse(ExpiryLimits.DEFAULT.silenceMillis()),
                         this.<Duration>get(ConfigKey.OUTAGE_GRACE).toMillis(),
                         FeatureLevel.LEVEL_2,
                         false,
-                        !Objects.requireNonNull(settings.get(ConfigKey.SILENT_BNG_MAX))
-                                .source()
-                                .equals(DEFAULT_SOURCE)),
+                        silentBngMax().isPresent()),
                 radius());
     }
 

@@ -2,6 +2,7 @@ package io.nexus.server.config;
 
 import io.nexus.cluster.common.ApiKeys;
 import io.nexus.cluster.tls.TlsSettings;
+import io.nexus.statemachine.model.ExpiryLimits;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -88,7 +89,12 @@ public final class SharedSettings {
             case GRPC_CALLS -> config.limits().grpcCalls();
             case CLOCK_OFFSET_WARN -> config.limits().clockOffsetWarn();
             case CLOCK_OFFSET_MAX -> config.limits().clockOffsetMax();
-            case SILENT_BNG_MAX -> Duration.ofMillis(config.leases().silenceMillis());
+            case SILENT_BNG_MAX ->
+                ValueKind.format(Duration.ofMillis(config.leases().silenceMillis()))
+                        + (config.leases().isSilenceConfigured()
+                                        && config.leases().silenceMillis() == ExpiryLimits.DEFAULT.silenceMillis()
+                                ? ", set explicitly"
+                                : "");
             case OUTAGE_GRACE -> Duration.ofMillis(config.leases().graceMillis());
             case SNAPSHOT_LOG_BYTES -> config.snapshots().logBytes();
             case SNAPSHOT_INTERVAL -> config.snapshots().interval();

@@ -232,7 +232,8 @@ public record ValueKind(String description, boolean list, boolean number, Functi
         return number && !(text.equals(AUTO) && read.apply(text).isOk());
     }
 
-    private static ValueKind orAuto(ValueKind kind) {
+    /** A value of this kind as an {@code Optional}, which is empty for {@code auto}. */
+    static ValueKind orAuto(ValueKind kind) {
         return new ValueKind(kind.description + ", or " + AUTO, false, kind.number, text -> {
             if (text.equals(AUTO)) {
                 return Parsed.ok(Optional.empty());

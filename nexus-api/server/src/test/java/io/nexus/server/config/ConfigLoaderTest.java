@@ -357,6 +357,15 @@ final class ConfigLoaderTest {
     }
 
     @Test
+    void silentBngMax_limitsTheSilenceOnlyIfItIsSet() {
+        Loaded week = read(null, Map.of("NEXUS_SILENT_BNG_MAX", "168h"));
+        assertThat(week.config().leases().isSilenceConfigured()).isTrue();
+        assertThat(week.warnings()).singleElement().asString().contains("leases.silent_bng_max", "Remove it");
+        assertThat(read(null, Map.of("NEXUS_SILENT_BNG_MAX", "24h")).warnings()).isEmpty();
+        assertThat(read(null, Map.of()).config().leases().isSilenceConfigured()).isFalse();
+    }
+
+    @Test
     void twoServersOnOneAddress_areRefused() {
         assertThat(read(null, Map.of("NEXUS_HTTP_ADDR", "127.0.0.1:9000")).errors())
                 .containsExactly("api.http_addr: 127.0.0.1:9000 is already used by api.grpc_addr");

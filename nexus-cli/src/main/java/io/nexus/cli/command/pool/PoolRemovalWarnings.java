@@ -63,8 +63,8 @@ final class PoolRemovalWarnings {
                             + owner + ", but has sessions of BNGs that synchronize: "
                             + TerminalText.escape(String.join(", ", names))
                             + ". If their keys had the pool only through " + owner
-                            + ", their calls no longer keep those"
-                            + " addresses, which other subscribers can get after silent_bng_max. In that case, put the pool back"
+                            + ", their calls no longer reach it,"
+                            + " so those addresses stay blocked. In that case, put the pool back"
                             + " and drain it first."));
             return warnings;
         } catch (NexusClientException | CommandException e) {
