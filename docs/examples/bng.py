@@ -120,7 +120,7 @@ class Bng:
                 log.warning("%s failed: %s", method, error)  # the next table frees the address
 
     async def run(self) -> None:
-        """Keeps all leases. No error ends a session or this loop, because a silent BNG loses its leases in a week."""
+        """Keeps all leases. No error ends a session or this loop, because only its calls tell Nexus which sessions have ended."""
         while True:
             try:
                 response = await self.sync()
