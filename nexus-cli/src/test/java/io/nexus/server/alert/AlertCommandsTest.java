@@ -30,6 +30,7 @@ import io.nexus.server.service.bng.OverdueTables;
 import io.nexus.server.service.bng.SyncStatus;
 import io.nexus.server.service.bng.TableSummary;
 import io.nexus.server.service.directory.Capacity;
+import io.nexus.server.service.directory.UnitCounts;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.ClusterPlan;
@@ -306,7 +307,7 @@ final class AlertCommandsTest {
         UpstreamHealth unserved =
                 UpstreamHealth.newBuilder().addUnservedEntries("bngs").build();
         alerts.addAll(UpstreamAlerts.of(List.of(new UpstreamSurvey.View("n1", unserved)), id -> id));
-        alerts.add(CapacityAlerts.oldShareAlert(new Capacity(null, List.of(POOL), 0, 0, 0, 0, 1, 0)));
+        alerts.add(CapacityAlerts.oldShareAlert(new Capacity(null, List.of(POOL), 0, 1, UnitCounts.NONE, 0)));
         alerts.add(BackupMonitor.overdue(1, 60));
         TableWait wait = TableWait.newBuilder().addAllBngs(AWKWARD_NAMES).build();
         alerts.add(LearningAlerts.awaitsTable("-homes", wait, AlertKind.Severity.WARNING));

@@ -34,10 +34,16 @@ public final class MetricNames {
     public static final String STAGE_LATENCY = "nexus_consensus_stage_seconds";
     public static final String RECORD_WRITE_LATENCY = "nexus_records_write_seconds";
     public static final String CAPACITY_UTILIZATION = "nexus_capacity_utilization";
+
+    public static final String CAPACITY_USED = "nexus_capacity_used";
     public static final String RADIUS_WITHOUT_ADDRESS = "nexus_radius_logins_without_address_total";
     public static final String POOL_TWO_ALLOCATORS = "nexus_pool_two_allocators";
     public static final String CAPACITY_RESERVED = "nexus_capacity_reserved";
     public static final String ADDRESS_COLLISIONS = "nexus_address_collisions";
+    public static final String POOL_LEASED = "nexus_pool_leased_addresses";
+    public static final String POOL_RESERVED = "nexus_pool_reserved_addresses";
+    public static final String POOL_WITHHELD = "nexus_pool_withheld_addresses";
+    public static final String POOL_FREE = "nexus_pool_free_addresses";
     public static final String POOL_UTILIZATION = "nexus_pool_utilization";
     public static final String POOL_THRESHOLD = "nexus_pool_threshold";
     public static final String POOL_CROSSINGS = "nexus_pool_threshold_crossings_total";
@@ -168,6 +174,10 @@ public final class MetricNames {
                     "Allocated fraction of each pool group, and of each pool outside groups, without draining pools",
                     "pool"),
             gauge(
+                    CAPACITY_USED,
+                    "Leased and withheld fraction of each pool group, and of each pool outside groups, without reserved addresses and draining pools; 1 when it is full",
+                    "pool"),
+            gauge(
                     CAPACITY_RESERVED,
                     "1 while a pool group, or a pool outside groups, has only reserved or declined addresses left; otherwise absent",
                     "pool"),
@@ -175,6 +185,19 @@ public final class MetricNames {
                     ADDRESS_COLLISIONS,
                     "Collisions found after a recovery and not dismissed; absent if there are none",
                     "pool"),
+            gauge(
+                    POOL_LEASED,
+                    "Addresses with a lease or an offer; the four counts of addresses add up to the pool's size",
+                    "pool"),
+            gauge(
+                    POOL_RESERVED,
+                    "Addresses without a lease that are reserved, on request, or in the range of another allocator",
+                    "pool"),
+            gauge(
+                    POOL_WITHHELD,
+                    "Addresses that are neither leased nor reserved, but that no new subscriber can get now",
+                    "pool"),
+            gauge(POOL_FREE, "Addresses that a new subscriber can get", "pool"),
             gauge(POOL_UTILIZATION, "Allocated fraction of the pool, 0 to 1", "pool"),
             gauge(POOL_THRESHOLD, "Highest utilization threshold crossed, 0 to 1; 0 if none", "pool"),
             counter(POOL_CROSSINGS, "Utilization threshold crossings seen by this node", "pool", "direction"),

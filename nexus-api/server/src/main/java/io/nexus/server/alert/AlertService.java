@@ -47,7 +47,7 @@ public final class AlertService {
             CatalogueDirectory catalogue,
             QuorumAlerts quorums,
             CollisionAlerts collisions,
-            ReservedRoom reservedRoom,
+            OldShareRooms oldShares,
             OverdueLeases overdueLeases,
             Supplier<CompletableFuture<CurrentConflicts.Survey>> conflicts,
             UpstreamSurvey upstreams,
@@ -97,11 +97,10 @@ public final class AlertService {
                 .toList();
         List<BngStatus> bngs = isUnlimited || caller.mayRead ? sources.bngs.recent(context.scope()) : List.of();
 
-        List<Alert> alerts = new ArrayList<>(
-                CapacityAlerts.of(context, groups, sources.reservedRoom, sources.overdueLeases, bngs, response));
+        List<Alert> alerts = new ArrayList<>(CapacityAlerts.of(context, groups, sources.overdueLeases, bngs, response));
         FullOldShares.find(
                         Capacity.all(context.directory(), groups),
-                        sources.reservedRoom.oldShares(),
+                        sources.oldShares.byInstance(),
                         () -> sources.bngs.recent(context.scope()),
                         survey.logins())
                 .forEach(capacity -> alerts.add(CapacityAlerts.oldShareAlert(capacity)));

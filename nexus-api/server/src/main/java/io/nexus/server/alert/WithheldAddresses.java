@@ -1,20 +1,20 @@
 package io.nexus.server.alert;
 
+import io.nexus.api.v1.AddressCounts;
+import io.nexus.api.v1.AddressWait;
 import io.nexus.api.v1.Alert;
-import io.nexus.api.v1.TableWait;
 import io.nexus.cluster.common.Remedy;
 import io.nexus.server.service.access.CallContext;
+import io.nexus.server.service.bng.AddressStatusText;
 import io.nexus.server.service.bng.BngStatus;
-import io.nexus.server.service.bng.OptInStatus;
-import io.nexus.server.service.bng.TableWaitStatus;
+import io.nexus.server.service.directory.Capacity;
 import io.nexus.statemachine.model.PoolEntry;
-import io.nexus.statemachine.rows.OptInRow;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Tells the reader of a capacity alert about addresses that could serve new subscribers without any growth: those
- * that a BNG keeps although its calls do not reach the pool, and those that wait for session tables.
+ * Tells the reader of a capacity alert about addresses that could serve new subscribers without any growth: the withheld ones, and those
+ * that a BNG keeps although its calls do not reach the pool.
  */
 final class WithheldAddresses {
     private static final int NAMED_MAX = 3;
@@ -26,35 +26,49 @@ final class WithheldAddresses {
      *
      * @param bngs the BNGs that the caller may know of
      */
-    static Alert addRemedy(Alert alert, List<PoolEntry> pools, List<BngStatus> bngs, CallContext context) {
+    static Alert addRemedy(Alert alert, Capacity capacity, List<BngStatus> bngs, CallContext context) {
+        AddressCounts counts = new AddressStatusText(
+                        context.directory(),
+                        context.scope(),
+                        name -> OverdueTableAlerts.mayName(name, context.scope(), bngs))
+                .counts(capacity.pools());
+        return addWaits(addUnheardBngs(alert, capacity.pools(), bngs), counts, capacity.group() != null);
+    }
+
+    /** Ending a wait risks a duplicate, so only an alert about refused subscribers offers the commands, and after its other ones. */
+    private static Alert addWaits(Alert alert, AddressCounts counts, boolean isGroup) {
+        List<AddressWait> waits =
+                counts.getWithheldForList().stream().limit(NAMED_MAX).toList();
+        List<String> advice = new ArrayList<>();
+        waits.forEach(wait -> advice.add(AddressStatusText.sentence(wait, isGroup)));
+        if (counts.getWithheldForCount() > NAMED_MAX) {
+            advice.add("In all, " + counts.getWithheld() + " addresses are withheld.");
+        }
+        advice.add(alert.getAdvice());
+        List<String> commands = waits.stream()
+                .map(AddressWait::getCommand)
+                .filter(command -> counts.getFree() == 0 && !command.isEmpty())
+                .distinct()
+                .toList();
+        commands.forEach(command -> advice.add(AddressStatusText.remedy(command)));
+        return alert.toBuilder()
+                .setAdvice(String.join(" ", advice))
+                .addAllCommands(commands)
+                .build();
+    }
+
+    private static Alert addUnheardBngs(Alert alert, List<PoolEntry> pools, List<BngStatus> bngs) {
         List<String> causes = new ArrayList<>();
         List<String> commands = new ArrayList<>();
-        for (PoolEntry pool : pools) {
-            TableWait wait = TableWaitStatus.of(pool, context.directory(), context.scope());
-            if (wait != null && causes.size() < NAMED_MAX) {
-                causes.add("In pool " + pool.spec().id() + ", " + wait.getSummary()
-                        + " They become available when that table has arrived.");
-                commands.add(Remedy.nexus("pool show").operand(pool.spec().id()).text());
-            }
-            OptInStatus tables = OptInStatus.of(pool, context.directory());
-            OptInRow slowest = tables.slowest();
-            if (slowest != null && tables.waiting() > 0 && causes.size() < NAMED_MAX) {
-                boolean mayName = OverdueTableAlerts.mayName(slowest.label(), context.scope(), bngs);
-                causes.add("In pool " + pool.spec().id() + ", " + tables.describeWaiting(mayName)
-                        + ". Check that the tables arrive.");
-                commands.add(Remedy.nexus("pool show").operand(pool.spec().id()).text());
-            }
-        }
         List<BngStatus> synchronizing =
                 bngs.stream().filter(bng -> bng.isOnApi() && bng.synchronizes()).toList();
-        int waits = causes.size();
         for (BngStatus bng : synchronizing) {
             boolean isSilent = bng.state() == BngStatus.State.SILENT;
             for (PoolEntry pool : pools) {
                 String id = pool.spec().id();
                 BngStatus.InPool part =
                         isSilent || bng.api().poolsWithoutCalls().contains(id) ? bng.in(pool) : null;
-                if (part == null || part.leases() + part.kept() == 0 || causes.size() >= waits + NAMED_MAX) {
+                if (part == null || part.leases() + part.kept() == 0 || causes.size() >= NAMED_MAX) {
                     continue;
                 }
                 String name = bng.identities().get(0).name();
@@ -72,7 +86,7 @@ final class WithheldAddresses {
                 }
             }
         }
-        if (causes.size() > waits) {
+        if (!causes.isEmpty()) {
             causes.add(
                     "Release a BNG only if its sessions have ended: the release also frees addresses that are in use.");
         }

@@ -161,6 +161,7 @@ public final class ApiV1Json {
         if (blocks.pausedUntilMillis() != 0) {
             json.put("blocks_paused_until", time(blocks.pausedUntilMillis()));
         }
+        json.set("addresses", ProtoJson.of(view.addresses()));
         view.kept().forEach(kept -> json.withArrayProperty("kept").add(ProtoJson.of(kept)));
         if (view.usage().suspect() > 0) {
             json.put("suspect", view.usage().suspect());

@@ -13,7 +13,7 @@ public final class CatalogueJson {
     /** Converts a pool group without its usage. */
     public static ObjectNode group(GroupEntry entry) {
         ObjectNode json = ProtoJson.of(CatalogueMapper.group(entry));
-        json.remove(List.of("size", "allocated", "utilization", "members", "as_of", "token"));
+        json.remove(List.of("size", "allocated", "utilization", "addresses", "members", "as_of", "token"));
         return json;
     }
 

@@ -33,6 +33,7 @@ public final class CatalogueMapper {
                 .setSize(view.size())
                 .setAllocated(view.allocated())
                 .setUtilization(view.utilization())
+                .setAddresses(view.addresses())
                 .build();
     }
 

@@ -78,6 +78,7 @@ public final class HistoryMapper {
                 .setSinceMs(source.sinceMillis())
                 .setUntilMs(source.untilMillis())
                 .setWhy(source.explanation())
+                .setStatus(source.status())
                 .build();
     }
 

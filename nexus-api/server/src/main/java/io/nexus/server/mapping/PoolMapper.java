@@ -86,6 +86,7 @@ public final class PoolMapper {
                 .setResting(view.usage().onHold())
                 .setSuspect(view.usage().suspect())
                 .addAllKept(view.kept())
+                .setAddresses(view.addresses())
                 .setThresholdCrossed(view.usage().crossedThreshold())
                 .setBoundBlocks((int) view.usage().blocks().boundBlocks())
                 .setOutsideBlocks(view.usage().blocks().outsideLeases())

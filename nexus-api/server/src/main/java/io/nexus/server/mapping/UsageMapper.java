@@ -19,6 +19,7 @@ public final class UsageMapper {
                 .setHeld(report.current().getHeld())
                 .setAvailable(report.available())
                 .setForecast(PoolMapper.forecast(report.forecast()))
+                .setAddresses(report.addresses())
                 .setTrend(report.trend())
                 .addAllSamples(report.samples())
                 .addAllAsOf(ProtoMapper.asOf(answer.asOf()))

@@ -22,9 +22,9 @@ import io.nexus.server.alert.BackupMonitor;
 import io.nexus.server.alert.CollisionAlerts;
 import io.nexus.server.alert.CollisionService;
 import io.nexus.server.alert.NodeAlerts;
+import io.nexus.server.alert.OldShareRooms;
 import io.nexus.server.alert.OverdueLeases;
 import io.nexus.server.alert.QuorumAlerts;
-import io.nexus.server.alert.ReservedRoom;
 import io.nexus.server.config.RadiusConfig;
 import io.nexus.server.radius.RadiusServices;
 import io.nexus.server.radius.disconnect.DisconnectPlanner;
@@ -181,6 +181,7 @@ final class Services implements AutoCloseable {
         gate = base.gate();
         self = base.identity().nodeId();
         clock = gate.clockWithFallback(InstantSource.system());
+        base.pools().useClock(clock);
         CommandRouter router = gate.router();
         ReplicationFactor replication = base.newReplicationFactor();
 
@@ -295,13 +296,11 @@ final class Services implements AutoCloseable {
     private AlertService newAlertService(Readiness readiness) {
         CurrentConflicts conflicts = new CurrentConflicts(
                 counterCollector, base.store(), base.pools(), clock, System::nanoTime, keyspaceThreads);
-        ReservedRoom reservedRoom = new ReservedRoom(base.store(), base.pools(), clock, System::nanoTime);
-        reservedRoom.registerGauge(base.meters(), catalogueDirectory);
         AlertService.Sources sources = new AlertService.Sources(
                 catalogueDirectory,
                 new QuorumAlerts(gate.cluster(), readiness::warnings),
                 new CollisionAlerts(base.store(), base.pools(), base.meters(), System::nanoTime),
-                reservedRoom,
+                new OldShareRooms(base.store(), base.pools(), System::nanoTime),
                 new OverdueLeases(base.store(), base.pools(), System::nanoTime),
                 () -> gate.whenOpen(running -> conflicts.survey()),
                 upstreams,

@@ -39,9 +39,6 @@ public record DryRunResult(
         }
         return refusal.reason() == Reason.POOL_EXHAUSTED
                 ? "enlarge the pool, add a pool to its pool group, or shorten the hold time"
-                        + (refusal.message().contains("declined")
-                                ? "; if declines have emptied it, run `nexus pool release-declined " + poolId + "`"
-                                : "")
                 : StatusTable.row(refusal.reason()).advice();
     }
 }

@@ -3024,7 +3024,7 @@ components:
 
     GroupV1:
       type: object
-      required: [id, pools, revision, instance, home, space, size, allocated, utilization]
+      required: [id, pools, revision, instance, home, space, size, allocated, utilization, addresses]
       properties:
         id: {type: string}
         pools:
@@ -3037,6 +3037,7 @@ components:
         space: {type: string, description: Address space (VRF) of the pools.}
         size: {type: integer, description: "Total size of the pools, according to this node's replicas."}
         allocated: {type: integer, description: 'Total over the pools, including offers.'}
+        addresses: {$ref: '#/components/schemas/AddressCounts', description: The addresses of all its pools by state.}
         utilization: {type: number, description: 0 to 1.}
         as_of: {$ref: '#/components/schemas/Freshness', description: Position and staleness of the data that the node read.}
 
@@ -3171,7 +3172,7 @@ components:
 
     SearchMatch:
       type: object
-      required: [kind, id, field, exact, source, name, pool_id, space, leases]
+      required: [kind, id, field, exact, source, name, pool_id, space, leases, status]
       properties:
         kind: {type: string, description: 'SUBSCRIBER, ADDRESS, BNG, POOL, GROUP or ISP.'}
         id: {type: string, description: 'For ADDRESS, the address or the delegated prefix that contains it.'}
@@ -3182,6 +3183,7 @@ components:
         pool_id: {type: string, description: Only for ADDRESS.}
         space: {type: string, description: 'Only for ADDRESS, and for a POOL that matched by address.'}
         leases: {type: array, items: {$ref: '#/components/schemas/SearchLease'}, description: 'At most 32. If more lines share a user name, only the matching ones.'}
+        status: {$ref: '#/components/schemas/AddressStatus', description: Only for ADDRESS.}
 
     SearchLease:
       type: object
@@ -3432,11 +3434,12 @@ components:
     Usage:
       type: object
       description: The figures of a pool group are the sums over its present pools.
-      required: [size, allocated, held, available, forecast, trend, samples, as_of, answered_by]
+      required: [size, allocated, held, available, forecast, trend, samples, as_of, answered_by, addresses]
       properties:
         size: {type: integer, description: Allocatable units.}
         allocated: {type: integer, description: 'Allocated addresses or prefixes, including offers.'}
         held: {type: integer, description: 'On hold, quarantined or declined.'}
+        addresses: {$ref: '#/components/schemas/AddressCounts', description: The addresses by state.}
         available: {type: integer, description: 'Unallocated, including held, in the pools that are not draining or sealed.'}
         forecast:
           type: object
@@ -3450,7 +3453,7 @@ components:
                 the node has observed the pool for 300 seconds.
             net_per_hour_24h: {type: number, description: 'The same, weighted towards the last day.'}
             observed_seconds: {type: integer, description: Time for which this node has observed the pool.}
-            full_in_seconds: {type: integer, description: 'At the faster rate; -1 if not filling or not known.'}
+            full_in_seconds: {type: integer, description: 'By the growth of the leased and withheld addresses; -1 if not filling or not known.'}
         trend: {$ref: '#/components/schemas/UsageTrend', description: From the daily peaks.}
         samples: {type: array, items: {$ref: '#/components/schemas/UsageSample'}, description: 'The peak of each observed hour of the last 60 days, oldest first.'}
         as_of:
@@ -3501,7 +3504,7 @@ components:
     MapCell:
       type: object
       description: Each address or allocatable prefix counts in exactly one state.
-      required: [prefix, allocated, held, reserved, excluded, free, estimated]
+      required: [prefix, allocated, held, reserved, excluded, free, estimated, addresses]
       properties:
         prefix: {type: string}
         allocated: {type: integer, description: Including offers.}
@@ -3509,6 +3512,7 @@ components:
         reserved: {type: integer, description: 'Reserved, and neither allocated nor held.'}
         excluded: {type: integer, description: 'Never allocated, for example the default gateway.'}
         free: {type: integer, description: Including the suspect units that another line may get.}
+        addresses: {$ref: '#/components/schemas/AddressCounts', description: 'The states that operators see, without withheld_for. Never estimated.'}
         estimated: {type: boolean, description: 'Extrapolated from a sample, because the map reached its limit of rows.'}
 
     LookupResponse:
@@ -3784,7 +3788,7 @@ components:
       type: object
       required: [id, cidr, prefix, space, policy, hold_policy, hold_seconds, quarantine_seconds, decline_seconds,
         offer_seconds, subscriber_limit, history_seconds, draining, instance, segment, size, allocated, resting,
-        utilization, threshold_crossed, state, forecast]
+        utilization, threshold_crossed, state, forecast, addresses]
       properties:
         id:
           type: string
@@ -3871,8 +3875,9 @@ components:
         node_id: {type: string, description: Current leader of the pool's segment.}
         size: {type: integer, description: Allocatable addresses or prefixes.}
         allocated: {type: integer, description: 'Allocated addresses or prefixes, including offers.'}
+        addresses: {$ref: '#/components/schemas/AddressCounts', description: The addresses by state.}
         resting: {type: integer, description: 'Addresses or prefixes that are on hold, quarantined or declined.'}
-        suspect: {type: integer, description: 'Free, but a session may still use them. They are given out last, or not at all while they are kept. Absent if 0.'}
+        suspect: {type: integer, description: 'Without a lease, but a session may still use them. They are given out last, or not at all while they are withheld. Absent if 0.'}
         kept:
           type: array
           description: The BNGs that keep the most addresses from other subscribers without a lease. At most 8. Absent if there is none.
@@ -4484,10 +4489,47 @@ components:
         reason: {type: string, description: Reason why the allocation ended.}
         reported: {type: boolean, description: Only accounting shows this use; the session had no lease.}
 
+    AddressStatus:
+      type: object
+      description: The one state of an address that operators see.
+      required: [state, cause, bng, until_ms, command]
+      properties:
+        state: {type: string, description: 'LEASED, RESERVED, WITHHELD, FREE or EXCLUDED.'}
+        cause: {type: string, description: 'For RESERVED: RESERVATION, ON_REQUEST or SHARED_RANGE. For WITHHELD: NEW_RANGE, SESSION_TABLES, CLAIM, STRICT_HOLD, QUARANTINE, DECLINE, CONFLICT, or the cause of a suspect address. Otherwise empty.'}
+        bng: {type: string, description: 'The BNG for which the address is withheld. Empty if there is none, or the caller may not know it.'}
+        until_ms: {type: integer, description: 'Unix milliseconds when the wait ends; 0: it has no known end.'}
+        command: {type: string, description: 'Ends the wait, at the risk of duplicate addresses. Empty if no command does.'}
+
+    AddressCounts:
+      type: object
+      description: Each address or prefix counts in exactly one state, so the four counts add up to the size.
+      required: [leased, reserved, withheld, free, used, withheld_for]
+      properties:
+        leased: {type: integer, description: Including offers.}
+        reserved: {type: integer, description: 'Without a lease, but reserved, on request, or in the range of another allocator.'}
+        withheld: {type: integer, description: 'Neither leased nor reserved, but no new subscriber can get them now.'}
+        free: {type: integer, description: Including the soft holds and the suspect addresses that the pool gives out last.}
+        used: {type: number, description: 'Leased and withheld, as a fraction of those and the addresses left for new subscribers; 1: none is left.'}
+        withheld_for: {type: array, items: {$ref: '#/components/schemas/AddressWait'}, description: The largest first. At most 8.}
+
+    AddressWait:
+      type: object
+      description: The addresses of one pool that are withheld for one cause and BNG.
+      required: [pool_id, addresses, cause, bng, first_end_ms, last_end_ms, command, summary]
+      properties:
+        pool_id: {type: string, description: 'A pool, not a pool group.'}
+        addresses: {type: integer, description: The addresses or prefixes that wait.}
+        cause: {type: string, description: As in AddressStatus.}
+        bng: {type: string, description: 'Empty if the wait is for no BNG, or the caller may not know it.'}
+        first_end_ms: {type: integer, description: 'Unix milliseconds when the first wait ends; 0: it has no known end.'}
+        last_end_ms: {type: integer, description: The same for the last wait.}
+        command: {type: string, description: 'Ends the wait, at the risk of duplicate addresses. Empty if no command does.'}
+        summary: {type: string, description: 'The same in words, without the command. It may change.'}
+
     UnitView:
       type: object
       required: [pool_id, space, ip, prefix_length, state, subscriber_id, reserved_for, since_ms, until_ms, why,
-        suspect_cause, suspect_bng, reserved_until_ms]
+        status, suspect_cause, suspect_bng, reserved_until_ms]
       properties:
         pool_id: {type: string, description: The pool that contains the address; never a pool group.}
         space: {type: string, description: Address space (VRF) of the pool.}
@@ -4503,6 +4545,7 @@ components:
         since_ms: {type: integer, description: 'Unix milliseconds; 0: unknown.'}
         until_ms: {type: integer, description: 'When the state expires; 0: it has no deadline.'}
         why: {type: string, description: One-sentence explanation.}
+        status: {$ref: '#/components/schemas/AddressStatus', description: The state that operators see. The field state describes the stored row.}
         suspect_cause: {type: string, description: 'For the state SUSPECT: MISSING_REPORTS, SILENCE_LIMIT, NO_START, PARTIAL_STOP, RESTART, LOST_WRITES, RELEASED, CLAIM_REMAINS, NOT_RENEWED, UNPROVEN_RELEASE, GATEWAY_RELEASED, SILENT_BNG, UNLISTED, UNPROVEN_STOP, STOP_AFTER_OUTAGE or STOP_WITHOUT_CLASS.'}
         suspect_bng: {type: string, description: The BNG whose session may still use a suspect address.}
         reserved_until_ms: {type: integer, description: 'Until then, even a full pool gives a suspect address to no other line. 0 if it is not reserved, and -1 until its BNG has answered.'}

@@ -27,9 +27,9 @@ import io.nexus.server.alert.AlertService;
 import io.nexus.server.alert.BackupMonitor;
 import io.nexus.server.alert.CollisionAlerts;
 import io.nexus.server.alert.NodeAlerts;
+import io.nexus.server.alert.OldShareRooms;
 import io.nexus.server.alert.OverdueLeases;
 import io.nexus.server.alert.QuorumAlerts;
-import io.nexus.server.alert.ReservedRoom;
 import io.nexus.server.radius.report.CounterCollector;
 import io.nexus.server.radius.report.CurrentConflicts;
 import io.nexus.server.radius.report.RadiusCounters;
@@ -193,6 +193,7 @@ public final class LocalCluster implements AutoCloseable {
         lookups = new ScanningLookups(store, directory, router, SEGMENTS);
         CommandIds ids = new CommandIds();
         catalogueDirectory = new StorePoolDirectory(store, SEGMENTS);
+        catalogueDirectory.useClock(() -> Instant.ofEpochMilli(clockMillis.get()));
         catalogueDirectory.start();
         directory.takeStaticsFrom(catalogueDirectory);
         router.steps(catalogueDirectory::onStep);
@@ -218,7 +219,7 @@ public final class LocalCluster implements AutoCloseable {
                         catalogueDirectory.catalogueDirectory(),
                         new QuorumAlerts(new SteadyCluster(NODE, plan()), List::of),
                         new CollisionAlerts(store, directory, meters, () -> 0),
-                        new ReservedRoom(store, directory, leaseClock, () -> 0),
+                        new OldShareRooms(store, directory, () -> 0),
                         new OverdueLeases(store, directory, () -> 0),
                         new CurrentConflicts(
                                 new CounterCollector(radiusCounters, NODE, () -> plan().nodes(), id -> null, threads),

@@ -2,6 +2,7 @@ package io.nexus.server.local;
 
 import io.nexus.server.service.directory.AllocationRateTracker;
 import io.nexus.server.service.directory.PoolDirectory;
+import io.nexus.server.service.directory.UnitCounts;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.ShrinkPool;
@@ -11,6 +12,7 @@ import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.UnitRange;
 import io.nexus.statemachine.rows.AwaitedTablesRow;
 import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.BngRow;
@@ -167,6 +169,16 @@ public final class LocalDirectory implements PoolDirectory {
     @Override
     public List<PoolUnit> reservedFor(Claimant claimant) {
         return statics == null ? List.of() : statics.reservedFor(claimant);
+    }
+
+    @Override
+    public UnitCounts unitCounts(PoolEntry pool, @Nullable UnitRange part) {
+        return statics == null ? PoolDirectory.super.unitCounts(pool, part) : statics.unitCounts(pool, part);
+    }
+
+    @Override
+    public long nowMillis() {
+        return statics == null ? 0 : statics.nowMillis();
     }
 
     @Override

@@ -169,8 +169,9 @@ final class AlertHttpTest {
 
         assertThat(headlines(alerts()))
                 .containsExactly(
-                        "CRITICAL POOL_FULL quarantine", "CRITICAL POOL_FULL strict", "WARNING POOL_NEARLY_FULL both");
-        assertThat(alerts().findValuesAsText("advice")).allMatch(advice -> advice.contains("the remaining 1."));
+                        "CRITICAL POOL_FULL both", "CRITICAL POOL_FULL quarantine", "CRITICAL POOL_FULL strict");
+        assertThat(alerts().findValuesAsText("advice"))
+                .allMatch(advice -> advice.contains("1 address is withheld until "));
         assertThat(policies.keySet())
                 .filteredOn(pool -> http.allocate("new", pool).status() < 300)
                 .containsExactly("soft");

@@ -46,7 +46,8 @@ final class ForecastHttpTest {
                         null,
                         null,
                         view.kept(),
-                        view.reuse()))
+                        view.reuse(),
+                        view.addresses()))
                 .path("forecast");
     }
 }

@@ -87,7 +87,10 @@ final class OptedInBngStatusTest {
         lines.forEach(RadiusLine::stop);
 
         assertThat(line("new", 10).access().text("reason")).isEqualTo("POOL_EXHAUSTED");
-        assertThat(nexus.alert("POOL_FULL")).contains("4 addresses wait until two session tables of BNG bng-2 show");
+        assertThat(nexus.alert("POOL_FULL"))
+                .contains(
+                        "4 addresses are withheld for BNG bng-2 until two session tables show",
+                        "nexus bng opt-out bng-2 --pool=v4");
         assertThat(reuse("v4").path("waiting").asInt()).isEqualTo(4);
         String explain = "explain?ip=" + lines.get(0).ip();
         assertThat(nexus.get(explain)).contains("HELD", "tables of BNG bng-2", "nobody but user0 may get it");

@@ -199,7 +199,7 @@ final class SessionTableAlertsTest {
         Stream.of("a", "b", "c", "d").forEach(subscriber -> nexus.http.allocate(subscriber, "busy"));
         nexus.bng("bng-1").sendTable(session("cat", "busy", "10.2.0.9"));
         nexus.http.send("PATCH", "/api/v1/pools/busy", "{\"cidr\":\"10.2.0.0/28\"}");
-        assertThat(nexus.alert("POOL_NEARLY_FULL")).containsSubsequence("table of BNG bng-1", "Grow the pool");
+        assertThat(nexus.alert("POOL_NEARLY_FULL")).containsSubsequence("withheld for BNG bng-1", "Grow the pool");
     }
 
     @Test
@@ -256,10 +256,10 @@ final class SessionTableAlertsTest {
         nexus.pass(80, bng);
 
         assertThat(nexus.alert("POOL_FULL"))
-                .contains("only kept addresses left", "bng-1 keeps 5 addresses", "which its calls do not reach")
+                .contains("only withheld addresses left", "bng-1 keeps 5 addresses", "which its calls do not reach")
                 .contains("nexus release --bng=bng-1 --pool=homes")
                 .doesNotContain("reserved", "have answered", "--if-silent");
-        assertThat(nexus.get("explain?ip=10.0.0.2")).contains("; kept until the BNG");
+        assertThat(nexus.get("explain?ip=10.0.0.2")).contains("; withheld until the BNG");
     }
 
     @Test

@@ -139,18 +139,13 @@ public final class RadiusReportService {
 
     /** Returns the pools and groups in which Nexus' share is full, or is empty although a moved BNG needs it. */
     private List<String> fullShares(List<BngProgress> progress, CallContext context) {
-        PoolDirectory directory = context.directory();
-        Map<Integer, ShareRoom> scanned = ShareRoom.scan(store, directory);
-        if (scanned.isEmpty()) {
-            return List.of();
-        }
         Set<Integer> needed = progress.stream()
                 .flatMap(BngProgress::neededPools)
                 .map(PoolEntry::instance)
                 .collect(Collectors.toSet());
         List<String> ids = new ArrayList<>();
         for (Capacity capacity : capacities(context)) {
-            ShareRoom share = ShareRoom.of(capacity, scanned, directory);
+            ShareRoom share = ShareRoom.of(capacity);
             boolean isNeeded = capacity.pools().stream().anyMatch(pool -> needed.contains(pool.instance()));
             if (share != null && (share.isFull() || (share.size() == 0 && isNeeded))) {
                 ids.add(capacity.id());

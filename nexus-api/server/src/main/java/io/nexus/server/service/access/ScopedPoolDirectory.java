@@ -3,12 +3,14 @@ package io.nexus.server.service.access;
 import io.nexus.server.service.directory.AllocationRateTracker;
 import io.nexus.server.service.directory.PoolDirectory;
 import io.nexus.server.service.directory.PoolForecast;
+import io.nexus.server.service.directory.UnitCounts;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.UnitRange;
 import io.nexus.statemachine.rows.AwaitedTablesRow;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.LearningRow;
@@ -61,6 +63,16 @@ record ScopedPoolDirectory(PoolDirectory directory, Scope scope) implements Pool
     @Override
     public @Nullable PoolUsage usage(int instance) {
         return directory.usage(instance);
+    }
+
+    @Override
+    public UnitCounts unitCounts(PoolEntry pool, @Nullable UnitRange part) {
+        return directory.unitCounts(pool, part);
+    }
+
+    @Override
+    public long nowMillis() {
+        return directory.nowMillis();
     }
 
     @Override

@@ -91,7 +91,7 @@ public final class AllocationService {
     private final PoolGroupCalls groupCalls;
     private final DryRunService dryRuns;
     private final LineLeaseService lineLeases;
-    private final SilentLeases silentLeases;
+    private final ExhaustionExplainer exhaustion;
     private final ReclaimConflicts reclaimConflicts;
     private final RefusalQueue refusals = new RefusalQueue();
     private final Meters meters;
@@ -117,8 +117,8 @@ public final class AllocationService {
         this.dryRuns = new DryRunService(groupAccess, subscriberResolver);
         this.meters = meters;
         this.duration = meters.histogram(MetricNames.ALLOCATION_DURATION);
-        this.silentLeases = new SilentLeases(silentLeasesByPool);
-        this.lineLeases = new LineLeaseService(groupAccess, lookups, silentLeases, meters, this::recordMetrics);
+        this.exhaustion = new ExhaustionExplainer(silentLeasesByPool);
+        this.lineLeases = new LineLeaseService(groupAccess, lookups, exhaustion, meters, this::recordMetrics);
         this.reclaimConflicts = new ReclaimConflicts(groupReader, lineLeases::reportConflict);
     }
 
@@ -187,7 +187,7 @@ public final class AllocationService {
 
     private CompletableFuture<Granted> allocate(AllocateRequest request, boolean isOffer, CallContext context) {
         long startNanos = System.nanoTime();
-        return silentLeases
+        return exhaustion
                 .explain(
                         request.getPoolId(),
                         guarded(() -> allocate(AllocationSpec.of(request, isOffer, context.scope()), context)),

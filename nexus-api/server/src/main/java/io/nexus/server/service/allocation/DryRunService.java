@@ -88,7 +88,7 @@ public final class DryRunService {
                 submitted,
                 result -> CompletableFuture.completedFuture(
                         new DryRunResult(poolId, (Predicted) result.rawOutcome(), null)),
-                problem -> rejected(poolId, problem));
+                problem -> rejected(poolId, ExhaustionExplainer.withWaits(problem, poolId, context)));
     }
 
     private static CompletableFuture<DryRunResult> rejected(String poolId, Problem problem) {

@@ -53,7 +53,7 @@ public final class LineLeaseService {
             "This node has not caught up with the subscriber's leases. Try again.");
 
     private final PoolGroupAccess access;
-    private final SilentLeases silentLeases;
+    private final ExhaustionExplainer exhaustion;
     private final Meters meters;
     private final StaticAddressService statics;
     private final RuleListener ruleLog;
@@ -78,11 +78,11 @@ public final class LineLeaseService {
     LineLeaseService(
             PoolGroupAccess access,
             ConsistencyWaiter replicas,
-            SilentLeases silentLeases,
+            ExhaustionExplainer exhaustion,
             Meters meters,
             AllocationMeter allocationMeter) {
         this.access = access;
-        this.silentLeases = silentLeases;
+        this.exhaustion = exhaustion;
         this.meters = meters;
         this.statics = new StaticAddressService(access, replicas);
         this.ruleLog = new SessionRuleLog(meters);
@@ -144,7 +144,7 @@ public final class LineLeaseService {
     public CompletableFuture<Granted> login(Request request, List<Identity> identities, CallContext context) {
         long startNanos = System.nanoTime();
         return Futures.guarded(() -> context.resolveGroup(request.poolId)
-                        .thenCompose(group -> silentLeases.explain(
+                        .thenCompose(group -> exhaustion.explain(
                                 request.poolId, login(request, group, identities.iterator(), context), context)))
                 .whenComplete((granted, thrown) ->
                         allocationMeter.measure(request.poolId, startNanos, granted, thrown, context));

@@ -2,10 +2,9 @@ package io.nexus.server.service.directory;
 
 import io.nexus.server.service.directory.PoolDirectory.PoolUsage;
 import io.nexus.statemachine.model.GroupEntry;
-import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
-import io.nexus.statemachine.model.PoolTerms;
+import io.nexus.statemachine.rows.AwaitedTablesRow;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -20,21 +19,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param group null for a pool outside every group
  * @param pools the pools that count; not empty
- * @param blocked the unallocated units that no new subscriber can get, because of a strict hold, a quarantine or a decline
- * @param possiblyBlocked the unallocated units that are on soft hold or quarantined. A pool's counters do not separate
- *     the two, and a new subscriber can get only the former.
- * @param waiting the unallocated units that wait for session tables, beyond those that count as blocked. Holds and waits both begin
- *     when a lease ends, so the smaller number is taken to be a part of the larger.
+ * @param counts the units of those pools by state
  * @param crossedThreshold the highest utilization threshold that one of the pools has crossed, in percent; 0 for none
  */
 public record Capacity(
         @Nullable GroupEntry group,
         List<PoolEntry> pools,
         double allocated,
-        double blocked,
-        double possiblyBlocked,
-        double waiting,
         double size,
+        UnitCounts counts,
         int crossedThreshold) {
 
     /** Returns the capacity of each of these groups, and of each pool of the directory that none of them contains. */
@@ -61,9 +54,7 @@ public record Capacity(
     private static Capacity of(@Nullable GroupEntry group, List<PoolEntry> members, PoolDirectory directory) {
         List<PoolEntry> open = new ArrayList<>();
         double allocated = 0;
-        double blocked = 0;
-        double possiblyBlocked = 0;
-        double waiting = 0;
+        UnitCounts counts = UnitCounts.NONE;
         double size = 0;
         int crossedThreshold = 0;
         for (PoolEntry pool : members) {
@@ -73,25 +64,17 @@ public record Capacity(
                 // The excess of a pool that is above 100% takes no room from the next pool.
                 long used = Math.max(0, usage.allocated() - usage.toVacate());
                 allocated += (double) (members.size() > 1 ? Math.min(used, usage.size()) : used);
-                double held = (double) Math.min(usage.onHold(), Math.max(0, usage.size() - used));
-                double waits = (double) Math.min(usage.waiting(), Math.max(0, usage.size() - used));
-                PoolTerms terms = pool.spec().terms();
-                if (terms.holdPolicy() == HoldPolicy.STRICT || terms.holdSeconds() == 0) {
-                    blocked += held;
-                    waits = Math.max(0, waits - held);
-                } else if (terms.quarantineSeconds() > 0) {
-                    possiblyBlocked += Math.max(0, held - waits);
-                }
-                waiting += waits;
+                counts = counts.plus(directory.unitCounts(pool));
                 size += (double) usage.size();
                 crossedThreshold = Math.max(crossedThreshold, usage.crossedThreshold());
             }
         }
-        return new Capacity(group, open, allocated, blocked, possiblyBlocked, waiting, size, crossedThreshold);
+        return new Capacity(group, open, allocated, size, counts, crossedThreshold);
     }
 
     private static boolean isOnlyOnRequest(PoolSpec spec) {
-        return !spec.options().onRequest().isEmpty() && new OnRequestUnits(spec).areAll();
+        return !spec.options().onRequest().isEmpty()
+                && new UnitClassifier(spec, AwaitedTablesRow.NONE).isOnlyOnRequest();
     }
 
     /** Returns the id of the group or pool. */
@@ -103,23 +86,14 @@ public record Capacity(
         return allocated / size;
     }
 
-    /** Returns the number of units that are not allocated, blocked or waiting. */
-    public double room() {
-        return Math.max(0, size - allocated - blocked - waiting);
-    }
-
     public boolean isFull() {
-        return room() == 0;
-    }
-
-    /** Returns true if the room consists only of units that may be blocked. */
-    public boolean mayBeFull() {
-        return room() <= possiblyBlocked;
+        return counts.room() == 0;
     }
 
     /** Returns the forecast of all pools together. */
     public PoolForecast forecast(PoolDirectory directory) {
         return PoolForecast.sum(
-                pools.stream().map(pool -> directory.forecast(pool.instance())).toList(), (long) (size - allocated));
+                pools.stream().map(pool -> directory.forecast(pool.instance())).toList(),
+                (long) (size - allocated) - counts.of(UnitStatus.State.WITHHELD));
     }
 }

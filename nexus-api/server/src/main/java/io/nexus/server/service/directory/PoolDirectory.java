@@ -9,6 +9,7 @@ import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.SplitMarks;
+import io.nexus.statemachine.model.UnitRange;
 import io.nexus.statemachine.rows.AwaitedTablesRow;
 import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.BngRow;
@@ -76,6 +77,21 @@ public interface PoolDirectory {
     /** Returns the pool's usage, or null if its segment has not opened it yet. */
     @Nullable
     PoolUsage usage(int instance);
+
+    /** Counts the pool's units by state. All are free until its segment has opened it. */
+    default UnitCounts unitCounts(PoolEntry pool) {
+        return unitCounts(pool, null);
+    }
+
+    /** @param part null for the whole pool; counting a part visits each of its units that has a row */
+    default UnitCounts unitCounts(PoolEntry pool, @Nullable UnitRange part) {
+        return PoolUnitCounter.withoutRows(pool.spec(), part);
+    }
+
+    /** Returns the time by which {@link #unitCounts} decides whether a wait is over. */
+    default long nowMillis() {
+        return 0;
+    }
 
     /**
      * Returns whether the pool is being restored from a backup, so that its allocations are incomplete.

@@ -1,6 +1,5 @@
 package io.nexus.server.service.directory;
 
-import io.nexus.server.service.directory.PoolDirectory.PoolUsage;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.PoolEntry;
@@ -19,26 +18,14 @@ import org.jspecify.annotations.Nullable;
  * The room in one <em>share</em> of a pool or group. The <em>old share</em> is the range that another allocator hands out, and
  * Nexus' share is the rest.
  *
- * @param free the addresses that are neither allocated nor reserved
+ * @param free the addresses that the share's allocator can give to a new subscriber
  */
 public record ShareRoom(long size, long free) {
-    /** Returns Nexus' room in each pool that has a shared range, by instance. Blocks on disk. */
-    public static Map<Integer, ShareRoom> scan(NodeStore store, PoolDirectory directory) {
-        Map<Integer, ShareRoom> rooms = new HashMap<>();
-        for (PoolEntry pool : directory.all()) {
-            if (pool.spec().options().sharedRange() != null) {
-                AddressPlan plan = AddressPlan.of(pool.spec());
-                long size = plan.unitCount() - units(plan.offLimits());
-                // The segment may already have the rows of a larger revision of the pool.
-                rooms.put(
-                        pool.instance(),
-                        count(store, pool, size, unit -> unit < plan.unitCount() && !plan.isOffLimits(unit)));
-            }
-        }
-        return rooms;
-    }
 
-    /** Like {@link #scan}, for the old shares. Suspect addresses count as free, because the old allocator does not know them. */
+    /**
+     * Returns the room in each old share, by pool instance. Withheld addresses count as free, because the old allocator does not know of
+     * their waits. Blocks on disk.
+     */
     public static Map<Integer, ShareRoom> scanOld(NodeStore store, PoolDirectory directory) {
         Map<Integer, ShareRoom> rooms = new HashMap<>();
         for (PoolEntry pool : directory.all()) {
@@ -55,24 +42,16 @@ public record ShareRoom(long size, long free) {
         return rooms;
     }
 
-    /** Sums up the pools of a capacity, given the result of {@link #scan}. Returns null if none has a shared range. */
-    public static @Nullable ShareRoom of(Capacity capacity, Map<Integer, ShareRoom> scanned, PoolDirectory directory) {
-        boolean isShared = false;
-        long size = 0;
-        long free = 0;
-        for (PoolEntry pool : capacity.pools()) {
-            ShareRoom share = scanned.get(pool.instance());
-            PoolUsage usage = directory.usage(pool.instance());
-            if (share != null) {
-                isShared = true;
-                size += share.size;
-                free += share.free;
-            } else if (usage != null) {
-                size += usage.size();
-                free += Math.max(0, usage.size() - usage.allocated() + usage.toVacate());
-            }
+    /** Returns the room in Nexus' share of the capacity, or null if none of its pools has a shared range. */
+    public static @Nullable ShareRoom of(Capacity capacity) {
+        if (capacity.pools().stream().allMatch(pool -> pool.spec().options().sharedRange() == null)) {
+            return null;
         }
-        return isShared ? new ShareRoom(size, free) : null;
+        long size = capacity.pools().stream()
+                .map(pool -> AddressPlan.of(pool.spec()))
+                .mapToLong(plan -> plan.unitCount() - units(plan.offLimits()))
+                .sum();
+        return new ShareRoom(size, capacity.counts().of(UnitStatus.State.FREE));
     }
 
     /** An empty share, as in a shadow trial, is not full. */

@@ -15,6 +15,7 @@ import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Restoration;
 import io.nexus.statemachine.model.SessionTiming;
+import io.nexus.statemachine.model.UnitRange;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.AwaitedTablesRow;
 import io.nexus.statemachine.rows.BlockSummaryRow;
@@ -31,6 +32,7 @@ import io.nexus.statemachine.rows.UnitRow;
 import io.nexus.statemachine.storage.NodeStore;
 import io.nexus.statemachine.storage.SegmentStore;
 import java.nio.ByteBuffer;
+import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -98,9 +100,11 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     private final CatalogueDirectory catalogueDirectory = new CatalogueDirectory();
     private final BngDirectory bngs = new BngDirectory();
     private final ReservationDirectory reservations = new ReservationDirectory();
-    private final PoolFillRates fillRates = new PoolFillRates();
+    private final UnitCountDirectory units = new UnitCountDirectory();
+    private final PoolForecaster forecaster = new PoolForecaster();
     private final AllocationRateTracker allocationRates = new AllocationRateTracker(System::nanoTime);
     private volatile CrossingListener crossingListener = (pool, from, to, usage) -> {};
+    private volatile InstantSource clock = InstantSource.system();
 
     /**
      * Creates an empty directory; {@link #start} loads it.
@@ -126,6 +130,11 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     /** Sets the only listener. It does not receive earlier crossings. */
     public void onCrossing(CrossingListener listener) {
         crossingListener = listener;
+    }
+
+    /** Replaces the system clock with the lease clock, which the node creates after this directory. */
+    public void useClock(InstantSource leaseClock) {
+        clock = leaseClock;
     }
 
     private record OpenedPool(PoolEntry pool, boolean sealed, long size) {}
@@ -218,6 +227,18 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     }
 
     @Override
+    public UnitCounts unitCounts(PoolEntry pool, @Nullable UnitRange part) {
+        PoolUnitCounter counter = units.of(pool.segment(), pool.instance());
+        UnitCounts counts = counter == null ? null : counter.counts(part, nowMillis());
+        return counts == null ? PoolDirectory.super.unitCounts(pool, part) : counts;
+    }
+
+    @Override
+    public long nowMillis() {
+        return clock.millis();
+    }
+
+    @Override
     public boolean isRestoring(@Nullable PoolEntry pool) {
         return pool == null
                 ? !restoring.isEmpty() || !awaitingRestore.isEmpty()
@@ -257,7 +278,19 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     @Override
     public PoolForecast forecast(int instance) {
         PoolUsage usage = usage(instance);
-        return usage == null ? PoolForecast.UNKNOWN : fillRates.forecast(instance, usage.size(), System.nanoTime());
+        return usage == null
+                ? PoolForecast.UNKNOWN
+                : forecaster.forecast(instance, usage.size(), withheld(instance), System.nanoTime());
+    }
+
+    private long withheld(int instance) {
+        PoolEntry pool = byInstance(instance);
+        PoolUnitCounter counter = pool == null ? null : units.of(pool.segment(), instance);
+        return counter == null ? 0 : counter.withheld(nowMillis());
+    }
+
+    private void observe(int instance, CountersRow row) {
+        forecaster.observe(instance, row.allocated() - row.leaving(), withheld(instance), System.nanoTime());
     }
 
     @Override
@@ -311,6 +344,8 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     public void onStep(Step changeSet) {
         if (changeSet.stream() == META_SEGMENT) {
             catalogueDirectory.apply(changeSet.changes());
+        } else {
+            units.apply(changeSet.stream(), changeSet.changes()); // first, because the forecast reads the counts
         }
         for (RowChange change : changeSet.changes()) {
             byte kind = RowKeys.kind(change.key());
@@ -359,17 +394,20 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
 
     /** Subtracting the learnt leases would not suffice: until all are known, each Start counts but not each Stop. */
     private void restartForecast(int instance) {
-        fillRates.forget(instance);
+        forecaster.forget(instance);
         CountersRow row = counters.get(instance);
         if (row != null) {
-            fillRates.observe(instance, row.allocated() - row.leaving(), System.nanoTime());
+            observe(instance, row);
         }
     }
 
-    /** Replaces the segment's entries with those in the store. Blocks on disk, but reads only pool-level rows and reservations. */
+    /** Replaces the segment's entries with those in the store. Blocks on disk. */
     @Override
     public void onInstalled(int segment) {
         SegmentStore rows = store.segment(segment);
+        if (segment != META_SEGMENT) {
+            units.load(segment, rows); // outside the lock, so that it does not delay the other segments
+        }
         synchronized (writeLock) {
             if (segment == META_SEGMENT) {
                 catalogueDirectory.reload(rows);
@@ -484,7 +522,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
                             .stayingAddresses()
                             .equals(row.entry().spec().stayingAddresses());
             if (row.sealed() || rangeChanged) {
-                fillRates.forget(instance);
+                forecaster.forget(instance);
             }
         }
         reindex(instance);
@@ -493,17 +531,17 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     private void applyCounters(int instance, byte @Nullable [] value) {
         if (value == null) {
             counters.remove(instance);
-            fillRates.forget(instance);
+            forecaster.forget(instance);
             allocationRates.forget(instance);
             return;
         }
         CountersRow row = CountersRow.decode(value);
         CountersRow before = counters.put(instance, row);
         if (restoring.contains(instance)) { // restored allocations are not new ones
-            fillRates.forget(instance);
+            forecaster.forget(instance);
             allocationRates.setBaseline(instance, row.allocated());
         } else {
-            fillRates.observe(instance, row.allocated() - row.leaving(), System.nanoTime());
+            observe(instance, row);
             allocationRates.onAllocatedCount(instance, row.allocated());
         }
         OpenedPool openedPool = opened.get(instance);

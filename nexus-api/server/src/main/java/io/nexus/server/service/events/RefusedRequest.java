@@ -33,7 +33,7 @@ public record RefusedRequest(
     public static final String UPSTREAM_TIMEOUT = "UPSTREAM_TIMEOUT";
 
     private static final int NAME_CHARS_MAX = Ids.SUBSCRIBER_MAX;
-    private static final int MESSAGE_CHARS_MAX = 500;
+    private static final int MESSAGE_CHARS_MAX = 1_000;
     private static final int LOGIN_POOLS_MAX = 8;
 
     public RefusedRequest {

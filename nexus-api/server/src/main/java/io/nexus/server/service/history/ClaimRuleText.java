@@ -39,6 +39,7 @@ public final class ClaimRuleText {
                 view.sinceMillis(),
                 view.untilMillis(),
                 view.explanation() + clause,
-                view.suspect());
+                view.suspect(),
+                view.status());
     }
 }

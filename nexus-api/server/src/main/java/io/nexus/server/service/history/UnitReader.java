@@ -1,11 +1,15 @@
 package io.nexus.server.service.history;
 
+import io.nexus.api.v1.AddressStatus;
 import io.nexus.api.v1.TableWait;
 import io.nexus.crdt.Position;
 import io.nexus.server.service.access.Scope;
+import io.nexus.server.service.bng.AddressStatusText;
 import io.nexus.server.service.bng.OptInStatus;
 import io.nexus.server.service.bng.TableWaitStatus;
 import io.nexus.server.service.directory.PoolDirectory;
+import io.nexus.server.service.directory.UnitClassifier;
+import io.nexus.server.service.directory.UnitStatus;
 import io.nexus.server.service.history.UnitView.State;
 import io.nexus.statemachine.allocator.state.ReleasePolicy;
 import io.nexus.statemachine.model.AddressPlan;
@@ -203,6 +207,10 @@ public final class UnitReader {
         }
     }
 
+    public AddressStatus status(PoolEntry pool, long unit) {
+        return view(pool, unit, row(pool, unit)).status();
+    }
+
     /** Returns the stored row of a unit, or null if it has none. */
     public @Nullable UnitRow row(PoolEntry pool, long unit) {
         byte[] row = store.segment(pool.segment()).get(RowKeys.allocation(pool.instance(), unit));
@@ -253,7 +261,21 @@ public final class UnitReader {
                         + overridden
                         + describeStatic(reservation)
                         + describeWait(pool, unit, effective),
-                description.suspect);
+                description.suspect,
+                status(pool, unit, effective, claimant != null));
+    }
+
+    private AddressStatus status(PoolEntry pool, long unit, @Nullable UnitRow row, boolean isReserved) {
+        boolean isLeased = row instanceof AllocationRow;
+        UnitStatus status = new UnitClassifier(pool.spec(), directory.awaitedTables(pool.instance()))
+                .classify(
+                        unit,
+                        isLeased,
+                        isReserved,
+                        !isLeased
+                                && store.segment(pool.segment()).get(RowKeys.reuseWait(pool.instance(), unit)) != null,
+                        row instanceof FormerRow former ? UnitStatus.of(former) : null);
+        return new AddressStatusText(directory, scope).status(pool, status.at(directory.nowMillis()));
     }
 
     /**
@@ -348,11 +370,13 @@ public final class UnitReader {
                                     : "another subscriber gets it only if the pool is otherwise full"));
         }
         boolean mayReclaim = former.kind().isForItsOwner();
+        boolean isLastResort = former.kind() != FormerRow.Kind.KEPT && former.restedAtMillis() <= nowMillis;
         return describe(
                 State.QUARANTINED,
                 former,
                 "quarantined until " + freeAt + " after its use by " + lastHolder
-                        + (mayReclaim ? ", who may reclaim it" : ""));
+                        + (mayReclaim ? ", who may reclaim it" : "")
+                        + (isLastResort ? "; another subscriber gets it only if the pool is otherwise full" : ""));
     }
 
     private static Description describeSuspect(
@@ -372,7 +396,7 @@ public final class UnitReader {
                     former.endedAtMillis(),
                     former.freeAtMillis(),
                     "in the session listing of " + listedAt
-                            + "; protected until a report or `nexus bng sync --apply --complete` settles it, at most until "
+                            + "; withheld until a report or `nexus bng sync --apply --complete` settles it, at most until "
                             + formatTime(suspicion.listedUntilMillis()),
                     new UnitView.Suspect(suspicion.cause(), listedAt, suspicion.listedUntilMillis()));
         }
@@ -408,11 +432,11 @@ public final class UnitReader {
                     former.endedAtMillis(),
                     0,
                     explanation
-                            + "; kept until the BNG shows that the session has ended; "
+                            + "; withheld until the BNG shows that the session has ended; "
                             + String.join("; ", claims.clauses(keeping, former.holder())),
                     new UnitView.Suspect(suspicion.cause(), bng, -1));
         }
-        explanation += (reservedUntil == 0 ? "" : "; kept for what may be that line until " + formatTime(reservedUntil))
+        explanation += (reservedUntil == 0 ? "" : "; withheld from other lines until " + formatTime(reservedUntil))
                 + "; until " + formatTime(former.freeAtMillis())
                 + ", another line gets it only if no other address is left";
         return new Description(

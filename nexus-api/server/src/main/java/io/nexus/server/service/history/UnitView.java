@@ -1,5 +1,6 @@
 package io.nexus.server.service.history;
 
+import io.nexus.api.v1.AddressStatus;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Prefix;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param untilMillis the time at which the state expires; 0 if it does not
  * @param explanation a one-line explanation for operators
  * @param suspect null unless the state is SUSPECT
+ * @param status the state that operators see, whereas {@code state} describes the stored row
  */
 public record UnitView(
         String poolId,
@@ -26,7 +28,8 @@ public record UnitView(
         long sinceMillis,
         long untilMillis,
         String explanation,
-        @Nullable Suspect suspect) {
+        @Nullable Suspect suspect,
+        AddressStatus status) {
     /**
      * Why a RADIUS session may still use an address whose lease has ended.
      *

@@ -3,6 +3,7 @@ package io.nexus.server.service.pool;
 import static io.nexus.cluster.common.concurrent.Futures.guarded;
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
+import io.nexus.api.v1.AddressCounts;
 import io.nexus.cluster.error.Problem;
 import io.nexus.cluster.raft.CommandResult;
 import io.nexus.cluster.raft.CommandRouter;
@@ -13,6 +14,7 @@ import io.nexus.server.service.RequestValidator;
 import io.nexus.server.service.Requests;
 import io.nexus.server.service.access.CallContext;
 import io.nexus.server.service.access.CatalogueCalls;
+import io.nexus.server.service.bng.AddressStatusText;
 import io.nexus.server.service.directory.CatalogueDirectory;
 import io.nexus.server.service.directory.PoolDirectory.PoolUsage;
 import io.nexus.server.service.read.ReadPosition;
@@ -25,6 +27,7 @@ import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -61,8 +64,9 @@ public final class PoolGroupService {
      *
      * @param size the total size of its pools that this node knows
      * @param allocated the number of allocations in those pools
+     * @param addresses the addresses of those pools by state
      */
-    public record GroupView(GroupEntry entry, long size, long allocated) {
+    public record GroupView(GroupEntry entry, long size, long allocated, AddressCounts addresses) {
         /** Returns the allocated fraction, from 0 to 1. */
         public double utilization() {
             return size == 0 ? 0 : (double) allocated / size;
@@ -253,13 +257,18 @@ public final class PoolGroupService {
     private GroupView view(GroupEntry group, CallContext context) {
         long size = 0;
         long allocated = 0;
+        List<PoolEntry> opened = new ArrayList<>();
         for (String id : group.pools()) {
             PoolEntry pool = context.directory().byId(id);
             PoolUsage usage = pool == null ? null : context.directory().usage(pool.instance());
-            size += usage == null ? 0 : usage.size();
-            allocated += usage == null ? 0 : usage.allocated();
+            if (pool != null && usage != null) {
+                size += usage.size();
+                allocated += usage.allocated();
+                opened.add(pool);
+            }
         }
-        return new GroupView(group, size, allocated);
+        return new GroupView(
+                group, size, allocated, new AddressStatusText(context.directory(), context.scope()).counts(opened));
     }
 
     private static RuntimeException noSuchGroup(String id) {

@@ -2,6 +2,7 @@ package io.nexus.server.service.pool;
 
 import static io.nexus.cluster.common.concurrent.Futures.guarded;
 
+import io.nexus.api.v1.AddressCounts;
 import io.nexus.api.v1.AddressReuse;
 import io.nexus.api.v1.KeptAddresses;
 import io.nexus.api.v1.Learning;
@@ -20,6 +21,7 @@ import io.nexus.server.service.Requests;
 import io.nexus.server.service.access.CallContext;
 import io.nexus.server.service.access.CatalogueCalls;
 import io.nexus.server.service.access.Scope;
+import io.nexus.server.service.bng.AddressStatusText;
 import io.nexus.server.service.bng.TableWaitStatus;
 import io.nexus.server.service.directory.PoolDirectory.PoolUsage;
 import io.nexus.server.service.directory.PoolForecast;
@@ -126,6 +128,7 @@ public final class PoolService {
      * @param tableWait null unless new addresses of the pool wait for a session table
      * @param kept the BNGs that keep addresses of the pool without a lease
      * @param reuse null unless the pool has RADIUS sessions or opted-in BNGs
+     * @param addresses the addresses by state
      */
     public record PoolView(
             PoolEntry entry,
@@ -138,7 +141,8 @@ public final class PoolService {
             @Nullable Learning learning,
             @Nullable TableWait tableWait,
             List<KeptAddresses> kept,
-            @Nullable AddressReuse reuse) {
+            @Nullable AddressReuse reuse,
+            AddressCounts addresses) {
         /** Returns ACTIVE, DRAINING, SHRINKING, LEARNING, RETURNING (being restored) or SEALED. */
         public String state() {
             if (usage.sealed()) {
@@ -492,7 +496,8 @@ public final class PoolService {
                 LearningStatus.of(entry, context.directory(), context.scope(), clock.millis()),
                 TableWaitStatus.of(entry, context.directory(), context.scope()),
                 KeptAddressStatus.of(entry, context.directory(), context.scope()),
-                ReuseStatus.of(entry, context.directory(), context.scope(), clock.millis()));
+                ReuseStatus.of(entry, context.directory(), context.scope(), clock.millis()),
+                new AddressStatusText(context.directory(), context.scope()).counts(List.of(entry)));
     }
 
     /** Returns the tracker of the leases that shrinking pools are waiting for. */

@@ -2,8 +2,8 @@ package io.nexus.server.service.search;
 
 import io.nexus.api.v1.SearchMatch;
 import io.nexus.server.service.access.CallContext;
-import io.nexus.server.service.access.Scope;
 import io.nexus.server.service.directory.CatalogueDirectory;
+import io.nexus.server.service.history.UnitReader;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.GroupEntry;
@@ -43,7 +43,7 @@ final class DirectorySearch {
         Set<Bng> bngs = new HashSet<>();
         for (PoolEntry pool : context.directory().all()) {
             if (prefix != null && pool.spec().addresses().overlaps(prefix)) {
-                matches.add(byAddress(pool, prefix, context.scope()));
+                matches.add(byAddress(pool, prefix, context));
             } else {
                 addIfNamed("POOL", pool.spec().id(), "id", pool.spec().id());
             }
@@ -80,7 +80,7 @@ final class DirectorySearch {
     }
 
     /** Returns the pool's unit that contains the prefix, or the pool if the prefix is wider than a unit. */
-    private SearchMatch byAddress(PoolEntry pool, Prefix prefix, Scope reader) {
+    private SearchMatch byAddress(PoolEntry pool, Prefix prefix, CallContext context) {
         PoolSpec spec = pool.spec();
         OptionalLong unit = AddressPlan.unitContaining(spec, prefix);
         if (unit.isEmpty()) {
@@ -91,12 +91,14 @@ final class DirectorySearch {
         String address = SearchMatches.text(AddressPlan.prefix(spec, unit.getAsLong()));
         SearchMatch.Builder match = SearchMatches.of("ADDRESS", address, "address", true)
                 .setPoolId(spec.id())
-                .setSpace(spec.space());
+                .setSpace(spec.space())
+                .setStatus(new UnitReader(store, context.directory(), context.scope()).status(pool, unit.getAsLong()));
         Rows rows = store.segment(pool.segment());
         CutoffsRow cutoffs = CutoffsRow.in(rows, pool.instance()); // must be read before the row that they apply to
         byte[] value = rows.get(RowKeys.allocation(pool.instance(), unit.getAsLong()));
         if (value != null && cutoffs.isHeld(value)) {
-            match.addLeases(SearchMatches.lease(store, pool, unit.getAsLong(), AllocationRow.decode(value), reader));
+            match.addLeases(
+                    SearchMatches.lease(store, pool, unit.getAsLong(), AllocationRow.decode(value), context.scope()));
         }
         return match.build();
     }

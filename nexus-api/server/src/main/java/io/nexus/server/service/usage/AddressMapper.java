@@ -2,6 +2,8 @@ package io.nexus.server.service.usage;
 
 import io.nexus.api.v1.MapCell;
 import io.nexus.api.v1.PoolMap;
+import io.nexus.server.service.bng.AddressStatusText;
+import io.nexus.server.service.directory.PoolDirectory;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.PoolEntry;
@@ -23,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Divides a part of one pool into <em>cells</em>, which are prefixes of equal length, and counts their units by state.
- * It reads rows, because the allocator's bitmap exists only in the members of the pool's Raft group and has no states.
+ * The {@link PoolDirectory} counts the states that operators see. A cell's other counts tell soft holds from free units, which only the rows do.
  *
- * <p>The counts are exact until the mapper has used up its rows. It divides each further cell into {@value #STRIPES}
+ * <p>Those counts are exact until the mapper has used up its rows. It divides each further cell into {@value #STRIPES}
  * stripes, reads the first {@value #STRIPE_ROWS} rows of each, and extrapolates. For example, if those rows span 32 units
  * of a stripe of 8,192, each stands for 256. Not thread-safe; blocks on disk.
  */
@@ -35,6 +37,7 @@ final class AddressMapper {
 
     private final Rows rows;
     private final PoolEntry pool;
+    private final PoolDirectory directory;
     private final AddressPlan plan;
     private final CutoffsRow cutoffs;
     private final long nowMillis;
@@ -55,9 +58,10 @@ final class AddressMapper {
     }
 
     /** @param exactRows the number of rows to read before estimating */
-    AddressMapper(Rows rows, PoolEntry pool, long nowMillis, int exactRows) {
+    AddressMapper(Rows rows, PoolEntry pool, PoolDirectory directory, long nowMillis, int exactRows) {
         this.rows = rows;
         this.pool = pool;
+        this.directory = directory;
         this.plan = AddressPlan.of(pool.spec());
         this.cutoffs = CutoffsRow.in(rows, pool.instance());
         this.nowMillis = nowMillis;
@@ -140,6 +144,7 @@ final class AddressMapper {
                     .setReserved(reserved)
                     .setExcluded(withheld - leftover)
                     .setFree(usable - allocated - held - reserved)
+                    .setAddresses(AddressStatusText.numbers(directory.unitCounts(pool, new UnitRange(first, end - 1))))
                     .setEstimated(isEstimated)
                     .build();
         }

@@ -1,5 +1,6 @@
 package io.nexus.server.service.usage;
 
+import io.nexus.api.v1.AddressCounts;
 import io.nexus.api.v1.PoolMap;
 import io.nexus.api.v1.UsageSample;
 import io.nexus.api.v1.UsageTrend;
@@ -7,10 +8,13 @@ import io.nexus.cluster.error.Problem;
 import io.nexus.server.service.RequestValidator;
 import io.nexus.server.service.Requests;
 import io.nexus.server.service.access.CallContext;
+import io.nexus.server.service.bng.AddressStatusText;
 import io.nexus.server.service.directory.CatalogueDirectory;
+import io.nexus.server.service.directory.PoolDirectory;
 import io.nexus.server.service.directory.PoolDirectory.PoolUsage;
 import io.nexus.server.service.directory.PoolForecast;
 import io.nexus.server.service.directory.PoolResolver;
+import io.nexus.server.service.directory.UnitStatus;
 import io.nexus.server.service.read.ReadPosition;
 import io.nexus.server.service.read.ReplicaFreshness;
 import io.nexus.statemachine.model.AddressPlan;
@@ -70,7 +74,12 @@ public final class UsageQueryService {
      * @param available the unallocated units of the pools that accept allocations
      */
     public record Report(
-            UsageSample current, long available, PoolForecast forecast, UsageTrend trend, List<UsageSample> samples) {}
+            UsageSample current,
+            long available,
+            PoolForecast forecast,
+            UsageTrend trend,
+            List<UsageSample> samples,
+            AddressCounts addresses) {}
 
     public CompletableFuture<Answer<Report>> usage(String id, Requests.Freshness freshness, CallContext context) {
         return read(id, freshness, context, pools -> report(pools, context));
@@ -80,7 +89,7 @@ public final class UsageQueryService {
     public CompletableFuture<Answer<List<PoolMap>>> map(
             String id, String prefix, Requests.Freshness freshness, CallContext context) {
         Prefix part = RequestValidator.prefixFilter(prefix);
-        return read(id, freshness, context, pools -> maps(id, pools, part));
+        return read(id, freshness, context, pools -> maps(id, pools, part, context.directory()));
     }
 
     private <T> CompletableFuture<Answer<T>> read(
@@ -120,6 +129,7 @@ public final class UsageQueryService {
         List<List<UsageSample>> histories = new ArrayList<>();
         List<PoolForecast> forecasts = new ArrayList<>();
         long available = 0;
+        long withheld = 0;
         for (PoolEntry pool : pools) {
             PoolUsage usage = Objects.requireNonNullElseGet(
                     context.directory().usage(pool.instance()),
@@ -129,13 +139,20 @@ public final class UsageQueryService {
             histories.add(history(pool, sample, now));
             if (!usage.sealed() && !pool.spec().terms().draining()) {
                 available += Math.max(0, sample.getSize() - sample.getAllocated());
+                withheld += context.directory().unitCounts(pool).of(UnitStatus.State.WITHHELD);
                 forecasts.add(context.directory().forecast(pool.instance()));
             }
         }
         UsageSample total = UsageSeries.total(current);
         List<UsageSample> samples = UsageSeries.sum(histories);
         UsageTrend trend = UsageSeries.trend(samples, total.getAllocated() + available, now);
-        return new Report(total, available, PoolForecast.sum(forecasts, available), trend, samples);
+        return new Report(
+                total,
+                available,
+                PoolForecast.sum(forecasts, available - withheld),
+                trend,
+                samples,
+                new AddressStatusText(context.directory(), context.scope()).counts(pools));
     }
 
     /** Returns the stored samples. The current state stands for this hour unless a higher peak is stored. */
@@ -154,7 +171,7 @@ public final class UsageQueryService {
         }
     }
 
-    private List<PoolMap> maps(String id, List<PoolEntry> all, @Nullable Prefix part) {
+    private List<PoolMap> maps(String id, List<PoolEntry> all, @Nullable Prefix part, PoolDirectory directory) {
         List<PoolEntry> pools = all.stream()
                 .filter(pool -> part == null || pool.spec().cidr().overlaps(part))
                 .toList();
@@ -169,6 +186,7 @@ public final class UsageQueryService {
             maps.add(new AddressMapper(
                             replicas.store().segment(pool.segment()),
                             pool,
+                            directory,
                             clock.millis(),
                             EXACT_ROWS_MAX / pools.size())
                     .map(

@@ -648,7 +648,8 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
     void accountingOnThatReservesAFullPool_raisesAnAlertUntilTheReservationsEnd() {
         up(5, "p");
         accountingOn();
-        assertThat(http.get("/api/v1/alerts").body()).contains("Pool p has only kept addresses left", "Nexus keeps 5");
+        assertThat(http.get("/api/v1/alerts").body())
+                .contains("Pool p has only withheld addresses left", "5 addresses are withheld");
 
         http.cluster.passSeconds(100);
         assertThat(http.get("/api/v1/alerts").body()).doesNotContain("POOL_FULL");

@@ -69,7 +69,8 @@ final class OutlookHttpTest {
         nexus.delete("/api/v1/allocations/a?pool_id=p");
         JsonNode held = outlook("b", "p");
         assertRefused(held, "POOL_EXHAUSTED");
-        assertThat(held.path("why").asText()).contains("p is exhausted: 0 allocated, 1 on hold", "in 600 s");
+        assertThat(held.path("why").asText())
+                .contains("p is exhausted: 0 leased, 0 reserved and 1 withheld", "1 address is withheld until ");
         nexus.send("PATCH", "/api/v1/pools/p", "{\"draining\":true}");
         assertRefused(outlook("b", "p"), "POOL_DRAINING");
     }

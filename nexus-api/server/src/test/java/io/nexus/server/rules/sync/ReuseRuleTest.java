@@ -118,7 +118,8 @@ class ReuseRuleTest extends RadiusHttpTestBase {
         assertThat(ann.leased()).containsExactly(false);
         pass(4, 1_200, reporting);
 
-        assertThat(line("bob", 9).access().body()).contains("POOL_EXHAUSTED", "1 wait until two session tables");
+        assertThat(line("bob", 9).access().body())
+                .contains("POOL_EXHAUSTED", "1 address is withheld", "until two session tables");
         table("bng-1");
         assertThat(fill()).isEmpty();
         table("bng-1");

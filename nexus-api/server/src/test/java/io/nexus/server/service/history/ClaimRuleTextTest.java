@@ -2,6 +2,7 @@ package io.nexus.server.service.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.api.v1.AddressStatus;
 import io.nexus.cluster.metrics.RecentClaimDecisions;
 import io.nexus.server.local.LocalCluster;
 import io.nexus.server.service.access.Scope;
@@ -25,8 +26,18 @@ final class ClaimRuleTextTest {
     }
 
     private static String explain(Identity holder, ClaimDecision decision, Scope reader) {
-        UnitView view =
-                new UnitView("homes", "default", ADDRESS, UnitView.State.ACTIVE, holder, null, 1_000, 0, "", null);
+        UnitView view = new UnitView(
+                "homes",
+                "default",
+                ADDRESS,
+                UnitView.State.ACTIVE,
+                holder,
+                null,
+                1_000,
+                0,
+                "",
+                null,
+                AddressStatus.getDefaultInstance());
         return ClaimRuleText.addTo(view, decision, reader).explanation();
     }
 

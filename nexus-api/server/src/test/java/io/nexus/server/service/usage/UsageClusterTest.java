@@ -144,7 +144,7 @@ final class UsageClusterTest {
         PoolEntry pool = createPool();
         allocate(1_022); // fills the first /22, apart from the network address and the default gateway
 
-        List<MapCell> cells = new AddressMapper(cluster.store.segment(pool.segment()), pool, 0, 300)
+        List<MapCell> cells = new AddressMapper(cluster.store.segment(pool.segment()), pool, cluster.directory, 0, 300)
                 .map(pool.spec().cidr(), 8)
                 .getCellsList();
 
