@@ -24,6 +24,6 @@ follow check-endpoint test-login test-accounting
 
 # The Stop has released the lease, and has left no suspect address.
 nexus explain "$(awk '/Framed-IP-Address/ { print $3 }' accept.txt)" | tee explanation.txt
-if grep -E 'active|suspect' explanation.txt; then
+if grep -E 'leased|possibly still used' explanation.txt; then
   exit 1
 fi

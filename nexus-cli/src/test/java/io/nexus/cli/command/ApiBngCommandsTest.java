@@ -123,7 +123,7 @@ final class ApiBngCommandsTest {
             nexus.ok("release --pool small --decline", "router" + i);
         }
 
-        awaitOutput("alerts", "Pool small has only declined", "nexus pool release-declined small");
+        awaitOutput("alerts", "Pool small has only withheld", "nexus pool release-declined small");
         assertThat(nexus.run(ExitCode.NOT_FOUND, "explain eve --pool small")).contains("release-declined small");
         assertThat(nexus.ok("pool release-declined small")).contains("released 5 declined addresses");
         nexus.ok("allocate eve --pool small");
@@ -147,8 +147,7 @@ final class ApiBngCommandsTest {
         assertThat(nexus.ok("disconnect lee")).contains("SCHEDULED", "at its next call");
         assertThat(nexus.ok("explain lee")).contains("learns at its next call");
         assertThat(nexus.ok("release kim --pool homes")).contains("keeps the address until the BNG has answered");
-        assertThat(nexus.ok("pool show homes"))
-                .contains("not at all while a BNG keeps them", "1 without a lease, by BNG edge");
+        assertThat(nexus.ok("pool show homes")).contains("1 address is withheld for BNG edge until the BNG shows");
         assertThat(sync("edge").getEndList()).map(SessionEnd::getSubscriberId).containsExactlyInAnyOrder("kim", "lee");
     }
 

@@ -92,7 +92,7 @@ final class BngSyncCommandTest {
 
         assertThat(nexus.ok("pool show homes"))
                 .containsPattern("opted in +bng-1: a table every 5 min, the last at 2")
-                .containsPattern("waiting +1 address waits until two session tables of BNG bng-1")
+                .containsPattern("wait +1 address is withheld for BNG bng-1 until two session tables")
                 .containsPattern("free +1019");
     }
 

@@ -144,9 +144,8 @@ class PoolRepairCommandsTest {
         nexus.ok("pool update lofts --cidr 10.19.0.0/25");
 
         await().atMost(Duration.ofMinutes(1))
-                .untilAsserted(() -> assertThat(nexus.ok("pool show lofts"))
-                        .doesNotContain("shrinking")
-                        .contains(" 1 of the free"));
+                .untilAsserted(() -> assertThat(nexus.ok("pool show lofts")).doesNotContain("shrinking"));
+        assertThat(nexus.ok("explain 10.19.0.2")).contains("possibly still used");
         nexus.ok("pool delete lofts");
     }
 
@@ -163,6 +162,24 @@ class PoolRepairCommandsTest {
             assertThat(file).content().contains("SUSPECT").doesNotContainIgnoringCase("permanent");
         });
         nexus.ok("pool resume mills --complete --accept-risk");
+    }
+
+    @Test
+    void commandInARefusal_endsTheWait() {
+        nexus.ok("pool create huts --cidr 10.20.0.0/30 --ttl 3600");
+        startSession("bng-20", "10.20.0.2");
+        send(post(node, "accounting", "'Acct-Status-Type':'Accounting-On','NAS-Identifier':'bng-20'"));
+        await().untilAsserted(() -> assertThat(nexus.ok("pool show huts")).containsPattern("withheld +1\\R"));
+        assertThat(nexus.ok("explain 10.20.0.2")).contains("withheld (RESTART) until 2");
+        assertThat(nexus.ok("search 10.20.0.2")).contains("withheld (RESTART) until 2");
+        assertThat(nexus.ok("pool list")).containsPattern("huts .* 1 +0 +0 +1 +0 +100.0 %");
+
+        String refusal = nexus.run(ExitCode.REFUSED, "allocate newcomer --pool huts");
+        assertThat(refusal).contains("1 address is withheld for BNG bng-20 until 2");
+        await().untilAsserted(() -> assertThat(nexus.ok("refusals")).contains("withheld for BNG bng-20"));
+        nexus.ok(refusal.split("`nexus |`", -1)[1]);
+
+        assertThat(nexus.ok("allocate newcomer --pool huts")).contains("10.20.0.2");
     }
 
     /** Reports a session a minute late, so that an Accounting-On is clearly newer. */

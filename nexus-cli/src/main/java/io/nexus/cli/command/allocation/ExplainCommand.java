@@ -11,8 +11,10 @@ import io.nexus.cli.command.option.AddressConverter;
 import io.nexus.cli.command.option.IaidConverter;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
+import io.nexus.cli.command.pool.AddressStateText;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.Table;
+import io.nexus.server.service.bng.AddressStatusText;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -173,12 +175,18 @@ public final class ExplainCommand implements Callable<Integer> {
     private static Table table(ExplainResponse response) {
         Table table = new Table("ADDRESS", "POOL", "STATE", "RESERVED FOR", "WHY");
         for (UnitView unit : response.getUnitsList()) {
+            String command = unit.getStatus().getCommand();
             table.row(
                     unit.getIp() + "/" + unit.getPrefixLength(),
                     unit.getPoolId(),
-                    unit.getState().toLowerCase(Locale.ROOT),
+                    unit.hasStatus()
+                            ? AddressStateText.describe(unit.getStatus())
+                            : unit.getState().toLowerCase(Locale.ROOT),
                     unit.getReservedFor().isEmpty() ? "-" : unit.getReservedFor(),
-                    unit.getWhy());
+                    unit.getWhy()
+                            + (command.isEmpty() || unit.getWhy().contains(command)
+                                    ? ""
+                                    : ". " + AddressStatusText.remedy(command)));
         }
         return table;
     }

@@ -10,6 +10,7 @@ import io.nexus.cli.command.option.FreshnessOptions;
 import io.nexus.cli.command.option.NonEmptyConverter;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
+import io.nexus.cli.command.pool.AddressStateText;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.Table;
 import java.util.List;
@@ -68,7 +69,8 @@ public final class SearchCommand implements Callable<Integer> {
 
     /** Gives each lease a row. */
     private static Table table(List<SearchMatch> matches) {
-        Table table = new Table("KIND", "ID", "MATCHED", "ADDRESS", "POOL", "BNG", "CIRCUIT", "MAC", "SESSIONS");
+        Table table =
+                new Table("KIND", "ID", "MATCHED", "ADDRESS", "STATE", "POOL", "BNG", "CIRCUIT", "MAC", "SESSIONS");
         for (SearchMatch match : matches) {
             List<SearchLease> leases = match.getLeasesCount() > 0
                     ? match.getLeasesList()
@@ -84,6 +86,9 @@ public final class SearchCommand implements Callable<Integer> {
                                 : match.getId() + (match.getName().isEmpty() ? "" : " (" + match.getName() + ")"),
                         reason(match),
                         orDash(lease.getAddress()),
+                        match.hasStatus()
+                                ? AddressStateText.describe(match.getStatus())
+                                : lease.getAddress().isEmpty() ? "-" : "leased",
                         orDash(lease.getPoolId()),
                         orDash(lease.getGatewayId()),
                         orDash(lease.getCircuitId()),

@@ -1,6 +1,7 @@
 package io.nexus.cli.command.pool;
 
 import io.nexus.api.client.NexusClientException;
+import io.nexus.api.v1.AddressCounts;
 import io.nexus.api.v1.CreateGroupRequest;
 import io.nexus.api.v1.DeleteGroupRequest;
 import io.nexus.api.v1.GetGroupRequest;
@@ -14,7 +15,6 @@ import io.nexus.cli.command.option.RequestIdOption;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.output.Table;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -95,15 +95,21 @@ public final class GroupCommand {
             } else if (response.getGroupsCount() == 0) {
                 server.print("There are no pool groups. Create one with `nexus group create GROUP POOL...`.");
             } else {
-                Table table = new Table("GROUP", "SPACE", "POOLS", "ALLOCATED", "SIZE", "USE");
-                response.getGroupsList()
-                        .forEach(group -> table.row(
-                                group.getId(),
-                                group.getSpace(),
-                                String.join(", ", group.getPoolsList()),
-                                group.getAllocated(),
-                                group.getSize(),
-                                percent(group.getUtilization())));
+                Table table =
+                        new Table("GROUP", "SPACE", "POOLS", "SIZE", "LEASED", "RESERVED", "WITHHELD", "FREE", "USED");
+                for (Group group : response.getGroupsList()) {
+                    AddressCounts counts = group.getAddresses();
+                    table.row(
+                            group.getId(),
+                            group.getSpace(),
+                            String.join(", ", group.getPoolsList()),
+                            group.getSize(),
+                            AddressStateText.figure(counts, counts.getLeased()),
+                            AddressStateText.figure(counts, counts.getReserved()),
+                            AddressStateText.figure(counts, counts.getWithheld()),
+                            AddressStateText.figure(counts, counts.getFree()),
+                            AddressStateText.used(counts));
+                }
                 server.show(table);
             }
             return 0;
@@ -217,26 +223,18 @@ public final class GroupCommand {
         }
         Table table = new Table("GROUP", group.getId())
                 .row("space", group.getSpace())
-                .row("pools", String.join(", ", group.getPoolsList()))
-                .row(
-                        "use",
-                        group.getAllocated() + " of " + group.getSize() + " (" + percent(group.getUtilization()) + ")")
-                .row("revision", group.getRevision())
-                .row("home", "segment " + group.getHome());
+                .row("pools", String.join(", ", group.getPoolsList()));
+        AddressStateText.addRows(group.getSize(), group.getAddresses(), true, table);
+        table.row("revision", group.getRevision()).row("home", "segment " + group.getHome());
         int rank = 1;
         for (Pool pool : group.getMembersList()) {
             table.row(
                     rank++ + ". " + pool.getSpec().getId(),
-                    pool.getAllocated() + " of " + pool.getSize() + " (" + percent(pool.getUtilization())
-                            + "), segment " + pool.getSegment());
+                    AddressStateText.inOneLine(pool.getAddresses()) + "; segment " + pool.getSegment());
         }
         if (!group.getToken().isEmpty()) {
             table.row("token", group.getToken());
         }
         server.show(table);
-    }
-
-    private static String percent(double fraction) {
-        return String.format(Locale.ROOT, "%.1f %%", fraction * 100);
     }
 }

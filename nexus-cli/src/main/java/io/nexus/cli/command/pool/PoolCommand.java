@@ -1,11 +1,11 @@
 package io.nexus.cli.command.pool;
 
 import io.nexus.api.client.NexusClientException;
+import io.nexus.api.v1.AddressCounts;
 import io.nexus.api.v1.AwaitedBng;
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.Forecast;
 import io.nexus.api.v1.GetPoolRequest;
-import io.nexus.api.v1.KeptAddresses;
 import io.nexus.api.v1.ListPoolsRequest;
 import io.nexus.api.v1.ListPoolsResponse;
 import io.nexus.api.v1.Pool;
@@ -18,7 +18,6 @@ import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.Table;
 import io.nexus.cluster.common.DurationText;
-import io.nexus.cluster.common.Remedy;
 import io.nexus.server.service.bng.TableWaitStatus;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.Family;
@@ -275,31 +274,19 @@ public final class PoolCommand {
                         spec.getDefaultTtlSeconds() == 0
                                 ? "permanent"
                                 : DurationText.describe(spec.getDefaultTtlSeconds()))
-                .row("unavailable", pool.getResting() + ": on hold, quarantined or declined")
                 .row("state", pool.getState().toLowerCase(Locale.ROOT))
                 .row("segment", "segment " + pool.getSegment() + ", instance " + pool.getInstance())
                 .row(
                         "leader",
                         pool.getOwner().isEmpty() ? "unknown" : server.names().of(pool.getOwner()))
-                .row("replicas", replicas(pool))
-                .row("use", utilization(pool))
-                .row("free", free(pool))
-                .row("net rate", rate(pool.getForecast()))
-                .row("forecast", forecast(pool.getForecast()));
-        if (pool.getSuspect() > 0) {
-            table.row(
-                    "suspect",
-                    pool.getSuspect() + (pool.getReuse().getWaiting() == 0 ? " of the free" : "")
-                            + ": a session may still use them, so they are given out last"
-                            + (pool.getKeptCount() == 0 ? "" : ", and not at all while a BNG keeps them"));
-        }
-        pool.getKeptList().forEach(kept -> table.row("kept", describe(kept)));
+                .row("replicas", replicas(pool));
+        AddressStateText.addRows(pool.getSize(), pool.getAddresses(), false, table);
+        table.row("net rate", rate(pool.getForecast())).row("forecast", forecast(pool.getForecast()));
         if (pool.hasLearning()) {
             table.row("lost writes", pool.getLearning().getSummary());
             pool.getLearning().getAwaitedList().forEach(bng -> table.row("awaits", describe(bng)));
         }
         if (pool.hasTableWait()) {
-            table.row("waiting", pool.getTableWait().getSummary());
             for (String bng : pool.getTableWait().getBngsList()) {
                 table.row(
                         "awaits",
@@ -325,13 +312,6 @@ public final class PoolCommand {
         server.show(table);
     }
 
-    /** An address may both be on hold and wait for tables. The counters do not say how many do, so the result may be an upper bound. */
-    private static String free(Pool pool) {
-        long waiting = pool.getReuse().getWaiting();
-        long free = Math.max(0, pool.getSize() - inUse(pool) - Math.max(pool.getResting(), waiting));
-        return (free > 0 && waiting > 0 && pool.getResting() > 0 ? "at most " : "") + free;
-    }
-
     private static String describe(AwaitedBng bng) {
         if (bng.getAwaitsTable()) {
             return bng.getName() + ": its table" + (bng.getSilent() ? ", but its calls do not reach this pool" : "");
@@ -339,26 +319,34 @@ public final class PoolCommand {
         return bng.getName() + ": " + (bng.getSilent() ? "silent" : bng.getPercent() + " %");
     }
 
-    private static String describe(KeptAddresses kept) {
-        String count = kept.getAddresses() + " without a lease, by ";
-        return kept.getBng().isEmpty()
-                ? count + "a BNG that synchronizes"
-                : count + "BNG " + kept.getBng() + "; `"
-                        + Remedy.nexus("bng show").operand(kept.getBng()).text() + "` tells whether it still calls";
-    }
-
     private static Table table(List<Pool> pools) {
-        Table table =
-                new Table("POOL", "SPACE", "CIDR", "LENGTH", "ALLOCATED", "SIZE", "USE", "SEGMENT", "NODE", "STATE");
+        Table table = new Table(
+                "POOL",
+                "SPACE",
+                "CIDR",
+                "LENGTH",
+                "SIZE",
+                "LEASED",
+                "RESERVED",
+                "WITHHELD",
+                "FREE",
+                "USED",
+                "SEGMENT",
+                "NODE",
+                "STATE");
         for (Pool pool : pools) {
+            AddressCounts counts = pool.getAddresses();
             table.row(
                     pool.getSpec().getId(),
                     pool.getSpec().getSpace(),
                     addresses(pool.getSpec()),
                     "/" + pool.getSpec().getPrefixLength(),
-                    pool.getAllocated(),
                     pool.getSize(),
-                    String.format(Locale.ROOT, "%.1f %%", pool.getUtilization() * 100),
+                    AddressStateText.figure(counts, counts.getLeased()),
+                    AddressStateText.figure(counts, counts.getReserved()),
+                    AddressStateText.figure(counts, counts.getWithheld()),
+                    AddressStateText.figure(counts, counts.getFree()),
+                    AddressStateText.used(counts),
                     pool.getSegment(),
                     pool.getNode().isEmpty() ? "-" : pool.getNode(),
                     pool.getState().toLowerCase(Locale.ROOT));
@@ -433,15 +421,5 @@ public final class PoolCommand {
         return left.toHours() > 0
                 ? "full in about " + left.toHours() + " h " + left.toMinutesPart() + " min"
                 : "full in about " + left.toMinutes() + " min";
-    }
-
-    private static String utilization(Pool pool) {
-        return String.format(
-                Locale.ROOT, "%d of %d (%.2f %%)", inUse(pool), pool.getSize(), pool.getUtilization() * 100);
-    }
-
-    /** Counts the allocations, except those in the part that a pending shrink removes. */
-    private static long inUse(Pool pool) {
-        return pool.getAllocated() - pool.getShrinking().getAllocated();
     }
 }

@@ -1,5 +1,6 @@
 package io.nexus.cli.command.pool;
 
+import io.nexus.api.v1.AddressCounts;
 import io.nexus.api.v1.AddressMap;
 import io.nexus.api.v1.GetAddressMapRequest;
 import io.nexus.api.v1.MapCell;
@@ -8,6 +9,7 @@ import io.nexus.cli.command.option.FreshnessOptions;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
 import io.nexus.cli.output.Table;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -20,8 +22,7 @@ import picocli.CommandLine.Parameters;
         name = "map",
         description = {
             "Show the used and free parts of a pool or group.",
-            "Adjacent parts that are entirely in the same state share a row. ~ marks an estimate; a narrower"
-                    + " --prefix gives exact counts."
+            "Adjacent parts that are entirely in the same state share a row."
         },
         footerHeading = "%nExamples:%n",
         footer = {"  nexus pool map homes", "  nexus pool map homes --prefix 100.64.0.0/24"})
@@ -50,7 +51,7 @@ final class PoolMapCommand implements Callable<Integer> {
             server.show(map);
             return 0;
         }
-        Table table = new Table("POOL", "FROM", "TO", "ALLOCATED", "HELD", "RESERVED", "EXCLUDED", "FREE");
+        Table table = new Table("POOL", "FROM", "TO", "LEASED", "RESERVED", "WITHHELD", "FREE", "EXCLUDED");
         map.getPoolsList().forEach(pool -> addRows(table, pool));
         server.show(table);
         server.print(Texts.freshness(server.names().of(map.getAnsweredBy()), map.getAsOfList()));
@@ -67,27 +68,25 @@ final class PoolMapCommand implements Callable<Integer> {
                 end++;
             }
             int run = end - first;
-            String mark = cell.getEstimated() ? "~" : "";
-            table.row(
+            List<Object> row = new ArrayList<>(List.of(
                     pool.getPoolId(),
                     cell.getPrefix(),
-                    run == 1 ? "-" : cells.get(end - 1).getPrefix(),
-                    mark + run * cell.getAllocated(),
-                    mark + run * cell.getHeld(),
-                    mark + run * cell.getReserved(),
-                    run * cell.getExcluded(),
-                    mark + run * cell.getFree());
+                    run == 1 ? "-" : cells.get(end - 1).getPrefix()));
+            counts(cell).forEach(count -> row.add(cell.hasAddresses() ? String.valueOf(run * count) : "-"));
+            table.row(row.toArray());
             first = end;
         }
     }
 
     private static boolean isSameSingleState(MapCell cell, MapCell other) {
-        return cell.getEstimated() == other.getEstimated()
-                && counts(cell).equals(counts(other))
+        return counts(cell).equals(counts(other))
                 && counts(cell).stream().filter(count -> count > 0).count() == 1;
     }
 
     private static List<Long> counts(MapCell cell) {
-        return List.of(cell.getAllocated(), cell.getHeld(), cell.getReserved(), cell.getExcluded(), cell.getFree());
+        AddressCounts counts = cell.getAddresses();
+        long all = cell.getAllocated() + cell.getHeld() + cell.getReserved() + cell.getExcluded() + cell.getFree();
+        long size = counts.getLeased() + counts.getReserved() + counts.getWithheld() + counts.getFree();
+        return List.of(counts.getLeased(), counts.getReserved(), counts.getWithheld(), counts.getFree(), all - size);
     }
 }

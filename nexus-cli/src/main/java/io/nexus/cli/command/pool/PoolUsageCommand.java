@@ -55,8 +55,7 @@ final class PoolUsageCommand implements Callable<Integer> {
         server.show(dailyPeaks(usage));
         server.print("");
         server.show(new Table("NOW", id)
-                .row("use", usage.getAllocated() + " of " + usage.getSize())
-                .row("available", usage.getAvailable())
+                .row("addresses", AddressStateText.inOneLine(usage.getAddresses()))
                 .row("net rate", PoolCommand.rate(usage.getForecast()))
                 .row("forecast", PoolCommand.forecast(usage.getForecast()))
                 .row("trend", trend(usage.getTrend())));

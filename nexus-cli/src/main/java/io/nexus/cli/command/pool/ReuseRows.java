@@ -14,9 +14,6 @@ final class ReuseRows {
         table.row("reuse", reuse.getSummary());
         reuse.getObstaclesList().forEach(obstacle -> table.row("because", obstacle));
         reuse.getBngsList().forEach(bng -> table.row("opted in", describe(bng)));
-        if (reuse.getWaiting() > 0) {
-            table.row("waiting", reuse.getWaitingSummary());
-        }
     }
 
     private static String describe(OptedInBng bng) {
