@@ -168,7 +168,7 @@ describe("status page", () => {
     assert.match(await tab.search("100.64.0.99"), /Allocation history[^]*earlier\s+bng-2\s+released/);
     await tab.screenshot("address");
     assert.match(await tab.search("192.0.2.1"), /No pool contains this address/);
-    assert.match(await tab.search("100.64.0.7"), /allocated[^]*jane@isp\.example/);
+    assert.match(await tab.search("100.64.0.7"), /leased[^]*jane@isp\.example/);
 
     assert.match(await tab.follow("jane@isp.example", "#found article"), /2001:db8:0:700::\/56/);
   });

@@ -45,7 +45,8 @@ export function usageSuite({ cluster, allocate, release, keys, signedIn }) {
       await tab.assertIntact();
 
       const group = await tab.follow("town", "#view");
-      assert.match(group, /14 of 4,095/);
+      assert.match(group, /4,095: 14 leased, 1 reserved, 1 withheld, 4,079 free/);
+      assert.match(group, /In pool town-b, 1 address is withheld until \S+, because of a strict hold/);
       assert.doesNotMatch(group, /Full\./);
       await tab.page.locator("#view .chart canvas").waitFor();
       await tab.assertIntact();
@@ -56,18 +57,18 @@ export function usageSuite({ cluster, allocate, release, keys, signedIn }) {
     });
 
     it("maps a pool, and opens a cell with the keyboard", async () => {
-      assert.match(await tab.visit({ view: "pool", id: "town-b" }), /12 allocated\s+1 held\s+1 reserved\s+3 excluded\s+4,079 free/);
+      assert.match(await tab.visit({ view: "pool", id: "town-b" }), /12 leased\s+1 reserved\s+1 withheld\s+4,079 free\s+3 excluded/);
       await tab.assertIntact();
       await tab.screenshot("pool");
 
-      await cell("10.81.0.0/28: 2 excluded, 14 free").press("ArrowRight");
-      await tab.sees(".cell-detail", "10.81.0.16/28: 12 allocated, 1 held, 3 free");
+      await cell("10.81.0.0/28: 14 free, 2 excluded").press("ArrowRight");
+      await tab.sees(".cell-detail", "10.81.0.16/28: 12 leased, 1 withheld, 3 free");
       await tab.page.keyboard.press("Enter");
       const part = await tab.results();
       assert.equal(new URL(tab.page.url()).searchParams.get("prefix"), "10.81.0.16/28");
       assert.match(part, /town-0\b.*town-11\b/s);
       assert.ok(!part.includes(markup("reserved")));
-      assert.equal(await cell("10.81.0.28/32: 1 held").getAttribute("href"), "?find=10.81.0.28");
+      assert.equal(await cell("10.81.0.28/32: 1 withheld").getAttribute("href"), "?find=10.81.0.28");
     });
 
     it("gives each page of the allocations a URL", async () => {
@@ -98,7 +99,7 @@ export function usageSuite({ cluster, allocate, release, keys, signedIn }) {
       assert.doesNotMatch(await tenant.visit({ view: "pool", id: "town-a" }), /Request failed|town-b|town-isp/);
       assert.match(await tenant.visit({ view: "group", id: "town" }), /^Pool group town\s+Request failed[^\n]*$/);
       const counts = await monitor.visit({ view: "pool", id: "town-b" });
-      assert.match(counts, /12 of 8,189/);
+      assert.match(counts, /8,189: 12 leased/);
       assert.doesNotMatch(counts, /Request failed|town-0/);
       await Promise.all([tenant.page.close(), monitor.page.close()]);
     });

@@ -7,12 +7,27 @@ import { href } from "./navigation.js";
 import { get } from "./source.js";
 import { note, poolLink, section } from "./ui.js";
 
-/** @typedef {"allocated" | "held" | "reserved" | "excluded" | "free"} State */
-/** @typedef {Record<State, number> & {prefix: string, estimated: boolean}} Cell */
+/** @typedef {"leased" | "reserved" | "withheld" | "free" | "excluded"} State */
+/**
+ * @typedef {Record<"allocated" | "held" | "reserved" | "excluded" | "free", number>
+ *   & {prefix: string, addresses: import("./states.js").Counts}} Cell
+ */
 /** @typedef {{pool_id: string, prefix: string, cells: Cell[]}} PoolMap */
 
 /** @type {State[]} */
-const STATES = ["allocated", "held", "reserved", "excluded", "free"];
+const STATES = ["leased", "reserved", "withheld", "free", "excluded"];
+
+/**
+ * Returns the number of the cell's addresses that are in this state.
+ *
+ * @param {Cell} cell
+ * @param {State} state
+ */
+function count(cell, state) {
+  const { leased, reserved, withheld, free } = cell.addresses;
+  const all = cell.allocated + cell.held + cell.reserved + cell.excluded + cell.free;
+  return state === "excluded" ? all - leased - reserved - withheld - free : cell.addresses[state];
+}
 
 /**
  * @param {string} id a pool or pool group
@@ -25,18 +40,16 @@ export function mapSection(id, prefix, hasBlocks) {
     const maps = (await get(`api/v1/pools/${encodeURIComponent(id)}/map?prefix=${encodeURIComponent(prefix)}`)).pools;
     const cells = maps.flatMap((map) => map.cells);
     const { legend, marks } = markCells(hasBlocks ? await loadBoundBlocks(id) : [], cells.map((cell) => cell.prefix));
-    const isEstimated = cells.some((cell) => cell.estimated);
     const detail = el("p", { class: "note cell-detail" }, "Select a cell to see its allocations. The arrow keys move between cells.");
     return [
       el("ul", { class: "map-legend" }, STATES.map((state) => el("li", {}, el("i", { class: state }),
-        `${isEstimated && state !== "excluded" ? "about " : ""}${whole(cells.reduce((sum, cell) => sum + cell[state], 0))} ${state}`))),
+        `${whole(cells.reduce((sum, cell) => sum + count(cell, state), 0))} ${state}`))),
       legend,
       maps.map((map) => [
         note([map.pool_id !== id && [poolLink(map.pool_id), " · "], `${map.prefix}, one cell per /${map.cells[0].prefix.split("/")[1]}`]),
         grid(map, detail, marks),
       ]),
       detail,
-      isEstimated && note("The counts of cells with a dashed border are estimates. Select such a cell to narrow the map."),
     ];
   });
 }
@@ -50,21 +63,21 @@ export function mapSection(id, prefix, hasBlocks) {
  */
 function grid(map, detail, marks) {
   const links = map.cells.map((cell, index) => {
-    const used = STATES.filter((state) => cell[state] > 0);
-    const total = used.reduce((sum, state) => sum + cell[state], 0);
-    const counts = used.map((state) => `${whole(cell[state])} ${state}`).join(", ");
+    const used = STATES.filter((state) => count(cell, state) > 0);
+    const total = used.reduce((sum, state) => sum + count(cell, state), 0);
+    const counts = used.map((state) => `${whole(count(cell, state))} ${state}`).join(", ");
     const mark = marks.get(cell.prefix);
-    const label = `${cell.prefix}: ${cell.estimated ? "about " : ""}${counts}${mark?.text ?? ""}`;
+    const label = `${cell.prefix}: ${counts}${mark?.text ?? ""}`;
     const describe = () => say(detail, label);
     const layers = used.filter((state) => state !== "free").map((state) => {
       const layer = el("i", { class: state });
-      layer.style.height = `${(cell[state] / total) * 100}%`;
+      layer.style.height = `${(count(cell, state) / total) * 100}%`;
       return layer;
     });
-    // The search explains a single address, also one that is held or free.
+    // The search explains a single address, also one that has no lease.
     const target = total === 1 ? { find: cell.prefix.replace(/^([\d.]+)\/32$|\/128$/, "$1") } : { view: "pool", id: map.pool_id, prefix: cell.prefix };
     return el("a", {
-      href: href(target), class: cell.estimated && "estimated", "aria-label": label, title: label, tabindex: index === 0 ? "0" : "-1",
+      href: href(target), "aria-label": label, title: label, tabindex: index === 0 ? "0" : "-1",
       focus: describe, pointerenter: describe,
     }, layers, mark?.badge);
   });

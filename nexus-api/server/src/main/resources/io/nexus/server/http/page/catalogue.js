@@ -56,7 +56,7 @@ export function poolsView(context) {
   const loading = loadGroups();
   return el("div", { class: "panels" },
     section("Pool groups, fullest first", async () => {
-      const groups = [...await loading].sort((a, b) => b.utilization - a.utilization);
+      const groups = [...await loading].sort((a, b) => b.addresses.used - a.addresses.used);
       return [table(first(groups, "groups"), [
         ["Group", (group) => [groupLink(group.id), note(plural(group.pools.length, "pool"))]],
         ...UTILIZATION_COLUMNS,
@@ -78,12 +78,13 @@ export function poolsView(context) {
 
 /** @type {[name: string, cell: (poolOrGroup: any) => import("./ui.js").Content, className?: string][]} */
 const UTILIZATION_COLUMNS = [
-  ["Utilization", ({ utilization }) => {
+  ["Used", ({ addresses: { used } }) => {
     const filled = el("i");
-    filled.style.width = `${Math.min(1, utilization) * 100}%`;
-    return [el("span", { class: "bar" }, filled), el("span", { class: "share" }, percent(utilization))];
+    filled.style.width = `${used * 100}%`;
+    return [el("span", { class: "bar" }, filled), el("span", { class: "share" }, percent(used))];
   }, "use"],
-  ["Allocated", (each) => `${size(each.allocated)} of ${size(each.size)}`, "number"],
+  ["Leased", (each) => `${size(each.addresses.leased)} of ${size(each.size)}`, "number"],
+  ["Withheld", (each) => size(each.addresses.withheld), "number"],
 ];
 
 /** @param {any[]} members pools and pool groups, in order of preference */

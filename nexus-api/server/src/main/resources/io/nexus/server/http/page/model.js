@@ -37,7 +37,7 @@ export function cluster(status, pools, busy, alerts, groupsByPool) {
 }
 
 function shownPool(pool, segment, busy, pressures, groupsByPool) {
-  const left = pool.size - pool.allocated;
+  const full = pool.addresses.used >= 1;
   return {
     ...pool,
     owner: segment?.owner ?? null,
@@ -45,8 +45,8 @@ function shownPool(pool, segment, busy, pressures, groupsByPool) {
     net: pool.forecast.net_per_hour_1h ?? 0, // missing: not known yet
     pressure: pressures.get(pool.id) ?? "",
     groups: groupsByPool.get(pool.id) ?? [],
-    full: left <= 0 && pool.size > 0,
-    fullIn: left <= 0 ? 0 : (pool.forecast.full_in_seconds ?? Infinity),
+    full,
+    fullIn: full ? 0 : (pool.forecast.full_in_seconds ?? Infinity),
     space: pool.space === "default" ? "" : pool.space,
   };
 }

@@ -19,22 +19,12 @@ export function poolView(context) {
   return view("Pool", context, (id) => get(`api/v1/pools/${encodeURIComponent(id)}`), (pool) => {
     const groups = loadGroups().then((all) => all.filter((group) => group.pools.includes(pool.id)));
     return {
-      top: [lostWrites(pool), tableWait(pool), reuseWait(pool), blockPause(pool), suspects(pool), section("", async () => (await groups).map(groupRoom))],
+      top: [lostWrites(pool), blockPause(pool), section("", async () => (await groups).map(groupRoom))],
       isInGroup: groups.then((found) => found.length > 0, () => false),
       settings: async () => [poolSettings(pool), await ispsOf([pool.id, ...(await groups).map((group) => group.id)], context)],
       remedies: async () => remedies([pool], (await groups)[0], await loadPools(context, [])),
     };
   });
-}
-
-/** @param {{table_wait?: {summary: string}}} pool */
-function tableWait({ table_wait: wait }) {
-  return wait !== undefined && el("p", { class: "warn" }, wait.summary);
-}
-
-/** @param {{reuse?: {waiting: number, waiting_summary: string}}} pool */
-function reuseWait({ reuse }) {
-  return reuse !== undefined && reuse.waiting > 0 && note(`${reuse.waiting_summary} The map may show such an address as held or free.`);
 }
 
 /** @param {{learning?: {phase: string, summary: string}}} pool */
@@ -43,24 +33,17 @@ function lostWrites({ learning }) {
     && el("p", { class: learning.phase === "LEARNING" ? "bad" : "warn" }, `This pool may have lost writes. ${learning.summary}`);
 }
 
-/** @param {{suspect?: number, kept?: object[]}} pool */
-function suspects({ suspect = 0, kept = [] }) {
-  return suspect > 0 && note(`${plural(suspect, "available address is", "available addresses are")} suspect. `
-    + "A session may still use such an address, so the pool gives it out last"
-    + (kept.length > 0 ? ", and not at all while a BNG keeps it." : "."));
-}
-
 /** @param {any} pool */
 function blockPause({ blocks_paused_until: until }) {
   return Date.parse(until) > Date.now()
     && el("p", { class: "warn" }, "This pool's blocks are paused until ", time(until), ". Until then, every session needs a host route.");
 }
 
-/** @param {{id: string, size: number, allocated: number}} group a group that contains the shown pool */
-function groupRoom({ id, size, allocated }) {
-  return allocated >= size ? el("p", { class: "bad" }, "The group ", groupLink(id), " is full.")
+/** @param {{id: string, addresses: import("./states.js").Counts}} group a group that contains the shown pool */
+function groupRoom({ id, addresses }) {
+  return addresses.used >= 1 ? el("p", { class: "bad" }, "The group ", groupLink(id), " is full.")
     : el("p", {}, "When this pool is full, the group ", groupLink(id),
-      ` allocates from its other pools. The group has ${plural(size - allocated, "unallocated address", "unallocated addresses")}.`);
+      ` allocates from its other pools. The group has ${plural(addresses.free, "free address", "free addresses")}.`);
 }
 
 /** @param {ViewContext} context */

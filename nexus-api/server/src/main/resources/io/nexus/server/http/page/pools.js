@@ -4,6 +4,7 @@ import { overlap, owned, parse } from "./address.js";
 import { el, keep, mark, say } from "./dom.js";
 import { names, percent, plural, rate, size, span } from "./format.js";
 import { pressure } from "./model.js";
+import { inOneLine } from "./states.js";
 import { poolLink } from "./ui.js";
 
 const FIRST_ROWS = 50;
@@ -14,11 +15,11 @@ const text = new Intl.Collator("en", { numeric: true }).compare;
 /** `by` sorts ascending; `down`: the first click shows the greatest first. */
 const COLUMNS = [
   { key: "pool", name: "Pool", by: (a, b) => text(a.id, b.id) },
-  { key: "use", name: "Utilization", by: (a, b) => a.utilization - b.utilization, down: true },
-  { key: "count", name: "Allocated", by: (a, b) => a.allocated - b.allocated, down: true, number: true },
+  { key: "use", name: "Used", by: (a, b) => a.addresses.used - b.addresses.used, down: true },
+  { key: "count", name: "Leased", by: (a, b) => a.addresses.leased - b.addresses.leased, down: true, number: true },
   { key: "begun", name: "New /s", by: (a, b) => a.begun - b.begun, down: true, number: true },
   { key: "net", name: "Net change /h", by: (a, b) => a.net - b.net, down: true, number: true },
-  { key: "full", name: "Full in", by: (a, b) => (a.fullIn === b.fullIn ? b.utilization - a.utilization : a.fullIn - b.fullIn), number: true },
+  { key: "full", name: "Full in", by: (a, b) => (a.fullIn === b.fullIn ? b.addresses.used - a.addresses.used : a.fullIn - b.fullIn), number: true },
   { key: "owner", name: "Leader", by: (a, b) => text(a.owner?.name ?? "", b.owner?.name ?? "") || a.segment - b.segment },
 ];
 
@@ -121,17 +122,18 @@ function update(row, pool) {
   const groups = pool.groups.length > 0 && `${pool.groups.length > 1 ? "groups" : "group"} ${names(pool.groups, 2)}`;
   say(name.lastChild, [pool.range ?? pool.cidr, given, groups, pool.space && `space ${pool.space}`, state].filter(Boolean).join(" · "));
 
-  const [taken, resting, ...ticks] = use.firstChild.children;
-  const share = Math.min(1, pool.utilization);
-  taken.style.width = `${share * 100}%`;
-  resting.style.width = `${Math.min(1 - share, pool.size > 0 ? pool.resting / pool.size : 0) * 100}%`;
+  const [leasedBar, withheldBar, ...ticks] = use.firstChild.children;
+  const { leased, withheld, used } = pool.addresses;
+  const perAddress = used / Math.max(1, leased + withheld);
+  leasedBar.style.width = `${leased * perAddress * 100}%`;
+  withheldBar.style.width = `${withheld * perAddress * 100}%`;
   ticks.forEach((tick) => {
     tick.style.left = `${tick.dataset.at}%`;
   });
-  say(use.lastChild, percent(pool.utilization));
-  mark(use, "title", pool.resting > 0 ? `${plural(pool.resting, "address", "addresses")} on hold, quarantined or declined` : "");
+  say(use.lastChild, percent(used));
+  mark(use, "title", inOneLine(pool.addresses));
 
-  say(count, `${size(pool.allocated)} of ${size(pool.size)}`);
+  say(count, `${size(leased)} of ${size(pool.size)}`);
   say(begun, pool.begun > 0 ? rate(pool.begun) : "–");
   say(net, pool.net !== 0 ? `${pool.net > 0 ? "+" : ""}${rate(pool.net)}` : "–");
   say(full, pool.full ? "full" : pool.fullIn < Infinity ? span(pool.fullIn) : "–");

@@ -3,6 +3,7 @@
 import { el } from "./dom.js";
 import { moment } from "./format.js";
 import { get, Refused } from "./source.js";
+import { endCommand } from "./states.js";
 import { bngLink, chip, command, facts, findLink, link, operand, poolLink, table, time } from "./ui.js";
 
 /** @type {Record<string, string>} */
@@ -38,6 +39,7 @@ const SESSION_STATES = { CLAIM: "on the API", OPEN: "online", PENDING: "accepted
  * @property {string} pool_id
  * @property {string} space
  * @property {string} state
+ * @property {{state: string, cause: string, until_ms: number, command: string}} status
  * @property {string} why
  * @property {string} subscriber_id
  * @property {string} reserved_for
@@ -64,7 +66,16 @@ export function unitCards(leases, units, context) {
   return [
     leases.map((lease) => card(lease, units.find((unit) => explains(unit, lease))?.why ?? `allocated to ${lease.subscriber_id}`, context, leaseDetails(lease))),
     units.filter((unit) => !leases.some((lease) => explains(unit, lease))).map((unit) =>
-      card({ ...unit, address: addressOf(unit) }, unit.why, context, unit.reserved_for && el("p", {}, `Reserved for ${unit.reserved_for}.`))),
+      card({ ...unit, address: addressOf(unit) }, unit.why, context, unitDetails(unit))),
+  ];
+}
+
+/** @param {Unit} unit */
+function unitDetails({ status, reserved_for: claimant }) {
+  return [
+    claimant && el("p", {}, `Reserved for ${claimant}.`),
+    status.state === "WITHHELD"
+      && el("p", {}, `Withheld (${status.cause})`, status.until_ms > 0 && [" until ", time(status.until_ms)], ".", endCommand(status.command)),
   ];
 }
 
@@ -74,15 +85,15 @@ function addressOf({ ip, prefix_length: length }) {
 }
 
 /**
- * @param {Pick<Lease, "address" | "pool_id" | "space" | "state" | "subscriber_id"> & Partial<Pick<Lease, "sessions">>} unit
+ * @param {Pick<Lease, "address" | "pool_id" | "space" | "state" | "subscriber_id"> & Partial<Pick<Lease, "sessions"> & Pick<Unit, "status">>} unit
  * @param {string} why
  * @param {import("./views.js").ViewContext} context
  * @param {import("./ui.js").Content} details
  */
-function card({ address, pool_id: pool, space, state, subscriber_id: subscriber, sessions }, why, { identity }, details) {
+function card({ address, pool_id: pool, space, state, subscriber_id: subscriber, sessions, status }, why, { identity }, details) {
   const hasConflict = sessions?.some((session) => session.state === "CONFLICT");
   return el("article", { class: hasConflict ? "conflict" : state.toLowerCase() },
-    el("h3", {}, findLink(address), chip(state === "ACTIVE" ? "allocated" : state.toLowerCase()), hasConflict && chip("conflict", "bad")),
+    el("h3", {}, findLink(address), chip(status?.state.toLowerCase() ?? "leased"), hasConflict && chip("conflict", "bad")),
     el("p", {}, sentence(why, subscriber), " Pool: ", poolLink(pool), ". ",
       identity.permissions.includes("history") && link({ view: "history", ip: address, space: space === "default" ? "" : space }, "Who had it before?")),
     details);

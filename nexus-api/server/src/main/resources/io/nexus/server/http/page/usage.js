@@ -4,6 +4,7 @@ import { chart } from "./chart.js";
 import { el } from "./dom.js";
 import { percent, plural, rate, size, span } from "./format.js";
 import { get } from "./source.js";
+import { inOneLine, waits } from "./states.js";
 import { facts, note, section, time } from "./ui.js";
 
 const HOUR = 3600;
@@ -20,7 +21,7 @@ const SIZE_SHOWN_FROM = 0.1;
  * @typedef {object} Usage
  * @property {number} size
  * @property {number} allocated
- * @property {number} held
+ * @property {import("./states.js").Counts} addresses
  * @property {number} available
  * @property {{net_per_hour_1h?: number, net_per_hour_24h?: number, full_in_seconds: number}} forecast
  * @property {{days: number, per_day: number, peak: number, full_in_seconds: number}} trend
@@ -37,7 +38,7 @@ export function usageSection(id, context, isInGroup) {
   return section("Will it run out?", async () => {
     /** @type {Usage} */
     const usage = await get(`api/v1/pools/${encodeURIComponent(id)}/usage`);
-    const { forecast, trend, samples } = usage;
+    const { addresses, forecast, trend, samples } = usage;
     const [level, text] = verdict(usage);
     const fullIn = (/** @type {number} */ seconds) => (seconds < 0 ? "" : `, full in ${span(seconds)}`);
     return [
@@ -45,13 +46,14 @@ export function usageSection(id, context, isInGroup) {
       usage.as_of.some((replica) => replica.staleness_ms < 0 || replica.staleness_ms > REFRESH_SECONDS * 1000)
         && el("p", { class: "warn" }, "This node has not heard from a leader recently, so the figures may be out of date."),
       facts([
-        ["Allocated", `${size(usage.allocated)} of ${size(usage.size)} (${percent(usage.allocated / Math.max(1, usage.size)).replace(" %", "\u00a0%")})`],
-        ["Available", `${size(usage.available)}${usage.held > 0 ? `, including ${size(usage.held)} held` : ""}`],
+        ["Addresses", `${size(usage.size)}: ${inOneLine(addresses)}`],
+        ["Used", percent(addresses.used).replace(" %", "\u00a0%")],
         ["Net rate, last hour and day", forecast.net_per_hour_1h === undefined ? "not known yet"
           : `${signed(forecast.net_per_hour_1h)} and ${signed(forecast.net_per_hour_24h ?? 0)} per hour${fullIn(forecast.full_in_seconds)}`],
         ["Trend of the daily peak", trend.days < TREND_DAYS_MIN ? `needs ${TREND_DAYS_MIN} days of history`
           : `${signed(trend.per_day)} per day over ${plural(trend.days, "day")}`],
       ]),
+      waits(addresses, id),
       history(usage),
       note(["Each point is the peak of one hour, since ", time(samples[0].time * 1000), ". ",
         samples.some((sample) => sample.demo) && el("b", {}, "This history is demo data, which nexus demo generated.")]),
@@ -68,13 +70,13 @@ const signed = (value) => `${value > 0 ? "+" : ""}${rate(value)}`;
  * @param {Usage} usage
  * @returns {[level: string, text: string]}
  */
-function verdict({ available, allocated, held, size: total, forecast, trend }) {
+function verdict({ available, allocated, addresses, size: total, forecast, trend }) {
   const recent = forecast.full_in_seconds;
   if (available === 0) {
     return allocated >= total ? ["bad", "Full."] : ["warn", "Draining, so closed to new subscribers."];
   }
-  if (available <= held) {
-    return ["warn", "Only held addresses are left."];
+  if (addresses.used >= 1) {
+    return ["bad", "Full, because only reserved or withheld addresses are left."];
   }
   if (recent >= 0 && (recent < DAY || trend.days < TREND_DAYS_MIN)) {
     return [recent < WARNING_DAYS * DAY ? "warn" : "", `Full in about ${span(recent)} at the recent rate.`];
