@@ -347,9 +347,11 @@ tests:
     interval: 1m
     input_series:
       - series: nexus_capacity_utilization{job="nexus", instance="n1", pool="homes"}
+        values: 0.31x10
+      - series: nexus_capacity_used{job="nexus", instance="n1", pool="homes"}
         values: 0.95x10
       - series: nexus_capacity_utilization{job="nexus", instance="n2", pool="homes"}
-        values: 0.95x10
+        values: 0.31x10
       - series: nexus_capacity_utilization{job="nexus-ok", instance="n1", pool="homes"}
         values: 0.89x10
     alert_rule_test:

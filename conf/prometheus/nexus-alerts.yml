@@ -181,8 +181,9 @@ groups:
 
   - name: nexus-pools
     rules:
+      # A node of version 0.5.0 reports only the utilization, which leaves out the withheld addresses.
       - alert: NexusPoolNearlyFull
-        expr: max by (job, pool) (nexus_capacity_utilization) > 0.9
+        expr: max by (job, pool) (nexus_capacity_used or nexus_capacity_utilization) > 0.9
         for: 5m
         labels:
           severity: warning
