@@ -7,7 +7,7 @@ pools:
     cidr: 100.64.0.0/18
     gateway: 100.64.0.1
     exclusions: [100.64.0.2-100.64.0.15]   # never given out: routers and probes
-    default_ttl_seconds: 1h                # the lease time; without it, an allocation is permanent
+    default_ttl_seconds: 1h                # the lease time; billing's allocations are permanent
     thresholds: [80, 95]                   # utilization in percent at which watchers get an event
 
   # The group below takes addresses from this pool when homes4-a is full.

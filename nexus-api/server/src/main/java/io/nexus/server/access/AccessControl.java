@@ -304,8 +304,8 @@ public final class AccessControl {
             Author author = credential == null
                     ? Author.NONE
                     : new Author(Author.idOf(credential), needsAdmin() || rule.permission() == Permission.PROVISION);
-            boolean hasBngRole = credential != null && credential.role() == Role.BNG;
-            return dependencies.contexts().create(scope(), author, hasBngRole, deadlineNanos);
+            Role role = credential == null ? null : credential.role();
+            return dependencies.contexts().create(scope(), author, role, deadlineNanos);
         }
 
         public InetAddress source() {

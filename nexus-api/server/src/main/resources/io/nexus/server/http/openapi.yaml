@@ -2463,7 +2463,7 @@ components:
         alloc_type:
           type: string
           enum: [session, sticky, permanent]
-          description: 'Default: session if a lease time applies, otherwise permanent.'
+          description: 'Default: session if a lease time applies, otherwise permanent. The lease time of the pool does not apply to a provisioner that sends no `gateway_id`.'
         request_id: {type: string, description: Idempotency key of up to 64 bytes.}
         gateway_id: {type: string, description: BNG id.}
         circuit_id: {type: string, description: Circuit id.}
@@ -2499,7 +2499,7 @@ components:
         alloc_type:
           type: string
           enum: [session, sticky, permanent]
-          description: 'Default: session if a lease time applies, otherwise permanent.'
+          description: 'Default: session if a lease time applies, otherwise permanent. The lease time of the pool does not apply to a provisioner that sends no `gateway_id`.'
         request_id: {type: string, description: Idempotency key of up to 64 bytes.}
         gateway_id: {type: string, description: BNG id.}
         circuit_id: {type: string, description: Circuit id.}
@@ -2746,7 +2746,7 @@ components:
         alloc_type:
           type: string
           enum: [session, sticky, permanent]
-          description: 'Default: session if a lease time applies, otherwise permanent.'
+          description: 'Default: session if a lease time applies, otherwise permanent. The lease time of the pool does not apply to a provisioner that sends no `gateway_id`.'
         request_id: {type: string, description: Idempotency key of up to 64 bytes.}
         gateway_id: {type: string, description: BNG id.}
         circuit_id: {type: string, description: Circuit id.}
@@ -2767,7 +2767,7 @@ components:
         alloc_type:
           type: string
           enum: [session, sticky, permanent]
-          description: 'Default: session if a lease time applies, otherwise permanent.'
+          description: 'Default: session if a lease time applies, otherwise permanent. The lease time of the pool does not apply to a provisioner that sends no `gateway_id`.'
         request_id: {type: string, description: Idempotency key of up to 64 bytes.}
         gateway_id: {type: string, description: BNG id.}
         circuit_id: {type: string, description: Circuit id.}

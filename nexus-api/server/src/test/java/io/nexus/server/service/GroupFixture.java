@@ -4,6 +4,7 @@ import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.cluster.metrics.Meters;
 import io.nexus.cluster.metrics.MetricNames;
+import io.nexus.cluster.raft.Author;
 import io.nexus.cluster.raft.CommandRouter;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.Step;
@@ -29,6 +30,7 @@ import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.PoolSpecBuilder;
 import io.nexus.statemachine.model.PoolTerms;
+import io.nexus.statemachine.model.Role;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.NexusIndexRule;
 import io.nexus.statemachine.rows.RowKeys;
@@ -101,6 +103,11 @@ public final class GroupFixture {
     /** Returns the context of an unlimited call. */
     public CallContext context() {
         return contexts.create(Scope.ALL, 0);
+    }
+
+    /** Returns the context of a call with an unlimited credential of this role. */
+    public CallContext context(Role role) {
+        return contexts.create(Scope.ALL, Author.NONE, role, 0);
     }
 
     /** Notes what is confirmed now. */

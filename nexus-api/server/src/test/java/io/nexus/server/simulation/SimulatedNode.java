@@ -40,6 +40,7 @@ import io.nexus.server.service.record.RecordService;
 import io.nexus.server.service.sync.ListingService;
 import io.nexus.server.service.sync.SyncService;
 import io.nexus.statemachine.model.Credential;
+import io.nexus.statemachine.model.Role;
 import io.nexus.statemachine.storage.InMemoryNodeStore;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
@@ -162,7 +163,7 @@ final class SimulatedNode {
     }
 
     CallContext contextWithBngRole(Scope scope) {
-        return contexts.create(scope, Author.NONE, /* hasBngRole= */ true, LocalCluster.deadlineNanos());
+        return contexts.create(scope, Author.NONE, Role.BNG, LocalCluster.deadlineNanos());
     }
 
     /** A partition separates the node from the majority. The BNGs still reach it. */

@@ -7,9 +7,11 @@ import io.nexus.server.service.directory.PoolDirectory;
 import io.nexus.server.service.directory.PoolResolver;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Role;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a service knows about the call that it serves: the deadline, and the pools that the caller may see and change.
@@ -24,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 public final class CallContext implements CommandRouter.Origin {
     private final Caller caller;
     private final Author author;
-    private final boolean hasBngRole;
+    private final @Nullable Role role;
     private final RevocationFence fence;
     private final long deadlineNanos;
     private final OptionalLong dueNanos;
@@ -38,21 +40,21 @@ public final class CallContext implements CommandRouter.Origin {
             TenantPools tenants,
             TenantIds tenantIds) {}
 
-    CallContext(Caller caller, Author author, boolean hasBngRole, RevocationFence fence, long deadlineNanos) {
-        this(caller, author, hasBngRole, fence, deadlineNanos, OptionalLong.empty());
+    CallContext(Caller caller, Author author, @Nullable Role role, RevocationFence fence, long deadlineNanos) {
+        this(caller, author, role, fence, deadlineNanos, OptionalLong.empty());
     }
 
     private CallContext(
             Caller caller,
             Author author,
-            boolean hasBngRole,
+            @Nullable Role role,
             RevocationFence fence,
             long deadlineNanos,
             OptionalLong dueNanos) {
         this.dueNanos = dueNanos;
         this.caller = caller;
         this.author = author;
-        this.hasBngRole = hasBngRole;
+        this.role = role;
         this.fence = fence;
         this.deadlineNanos = deadlineNanos;
     }
@@ -70,7 +72,12 @@ public final class CallContext implements CommandRouter.Origin {
 
     /** Returns whether the caller has a credential, and its role is {@code bng}. */
     public boolean hasBngRole() {
-        return hasBngRole;
+        return role == Role.BNG;
+    }
+
+    /** Returns whether the caller has a credential, and its role is {@code provisioner}. */
+    public boolean hasProvisionerRole() {
+        return role == Role.PROVISIONER;
     }
 
     /** Completes if the caller's credential may still write. A write that bypasses Raft must wait for this. */
@@ -80,7 +87,7 @@ public final class CallContext implements CommandRouter.Origin {
 
     /** Returns the same caller's context for a step with its own deadline, such as a rollback. */
     public CallContext withDeadline(long stepDeadlineNanos) {
-        return new CallContext(caller, author, hasBngRole, fence, stepDeadlineNanos);
+        return new CallContext(caller, author, role, fence, stepDeadlineNanos);
     }
 
     /** Returns a context whose commands may wait for fuller batches, for this time in total. {@link #withDeadline} ends that. */
@@ -88,7 +95,7 @@ public final class CallContext implements CommandRouter.Origin {
         return nanos <= 0
                 ? this
                 : new CallContext(
-                        caller, author, hasBngRole, fence, deadlineNanos, OptionalLong.of(System.nanoTime() + nanos));
+                        caller, author, role, fence, deadlineNanos, OptionalLong.of(System.nanoTime() + nanos));
     }
 
     /** Returns whether the call was deferred, even if that time has passed. */

@@ -5,8 +5,10 @@ import io.nexus.server.service.CommandIds;
 import io.nexus.server.service.directory.PoolDirectory;
 import io.nexus.server.service.directory.PoolResolver;
 import io.nexus.statemachine.model.Credential;
+import io.nexus.statemachine.model.Role;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the {@link CallContext} of each call. A class that holds the factory can act with any scope, so only access
@@ -50,11 +52,11 @@ public final class CallContextFactory {
 
     /** Creates the context of one call. */
     public CallContext create(Scope scope, Author author, long deadlineNanos) {
-        return create(scope, author, /* hasBngRole= */ false, deadlineNanos);
+        return create(scope, author, /* role= */ null, deadlineNanos);
     }
 
-    /** Creates the context of one call, and records whether its credential has the role {@code bng}. */
-    public CallContext create(Scope scope, Author author, boolean hasBngRole, long deadlineNanos) {
+    /** Creates the context of one call, and records the role of its credential, if it has one. */
+    public CallContext create(Scope scope, Author author, @Nullable Role role, long deadlineNanos) {
         CallContext.Caller caller = scope.equals(Scope.ALL)
                 ? unlimited
                 : new CallContext.Caller(
@@ -64,6 +66,6 @@ public final class CallContextFactory {
                         scope.restrict(unlimited.ids()),
                         unlimited.tenants(),
                         unlimited.tenantIds());
-        return new CallContext(caller, author, hasBngRole, fence, deadlineNanos);
+        return new CallContext(caller, author, role, fence, deadlineNanos);
     }
 }

@@ -89,6 +89,7 @@ public final class AllocationService {
     private final SubscriberResolver subscriberResolver;
     private final PoolGroupAccess groupAccess;
     private final PoolGroupCalls groupCalls;
+    private final BillingAllocations billing;
     private final DryRunService dryRuns;
     private final LineLeaseService lineLeases;
     private final ExhaustionExplainer exhaustion;
@@ -113,12 +114,13 @@ public final class AllocationService {
         this.lookups = new PoolGroupLookups(lookups);
         this.subscriberResolver = new SubscriberResolver(lookups);
         this.groupAccess = new PoolGroupAccess(commands, router, groupReader);
-        this.groupCalls = new PoolGroupCalls(groupAccess);
+        this.billing = new BillingAllocations(groupAccess);
         this.dryRuns = new DryRunService(groupAccess, subscriberResolver);
         this.meters = meters;
         this.duration = meters.histogram(MetricNames.ALLOCATION_DURATION);
         this.exhaustion = new ExhaustionExplainer(silentLeasesByPool);
         this.lineLeases = new LineLeaseService(groupAccess, lookups, exhaustion, meters, this::recordMetrics);
+        this.groupCalls = new PoolGroupCalls(groupAccess);
         this.reclaimConflicts = new ReclaimConflicts(groupReader, lineLeases::reportConflict);
     }
 
@@ -211,26 +213,28 @@ public final class AllocationService {
                 .forAllocation(spec.holder(), spec.poolId(), spec.ip(), context)
                 .thenCompose(holder -> context.resolveGroup(spec.poolId()).thenCompose(group -> {
                     long commandId = commandId(spec, group.isPresent(), context);
-                    AllocationSpec resolved = spec.withHolder(holder);
-                    return group.isPresent()
-                            ? PoolGroupAllocator.allocate(groupAccess, group.get(), resolved, null, commandId, context)
-                            : commands.submit(
-                                            spec.poolId(),
-                                            commandId,
-                                            spec.idempotency(),
-                                            pool -> resolved.command(pool, context),
-                                            context)
-                                    .exceptionallyCompose(thrown ->
-                                            PoolGroupAllocator.hasOnlySuspects(Problems.of(thrown))
-                                                    ? commands.submit(
-                                                            spec.poolId(),
-                                                            commandId,
-                                                            spec.idempotency(),
-                                                            pool -> new LastResort(resolved.command(pool, context)),
-                                                            context)
-                                                    : CompletableFuture.failedFuture(thrown))
-                                    .thenApply(Granted::of);
+                    return billing.allocate(
+                            spec.withHolder(holder),
+                            resolved -> group.isPresent()
+                                    ? PoolGroupAllocator.allocate(
+                                            groupAccess, group.get(), resolved, null, commandId, context)
+                                    : allocateInPool(resolved, commandId, context),
+                            context);
                 }));
+    }
+
+    private CompletableFuture<Granted> allocateInPool(AllocationSpec spec, long commandId, CallContext context) {
+        return commands.submit(
+                        spec.poolId(), commandId, spec.idempotency(), pool -> spec.command(pool, context), context)
+                .exceptionallyCompose(thrown -> PoolGroupAllocator.hasOnlySuspects(Problems.of(thrown))
+                        ? commands.submit(
+                                spec.poolId(),
+                                commandId,
+                                spec.idempotency(),
+                                pool -> new LastResort(spec.command(pool, context)),
+                                context)
+                        : CompletableFuture.failedFuture(thrown))
+                .thenApply(Granted::of);
     }
 
     /** A home segment keeps one set of receipts for all its pool groups, so their ids cover the group and identity. */
@@ -255,25 +259,30 @@ public final class AllocationService {
         if (spec.inUse() != null) {
             context.scope().requireRealmOf(spec.identity().subscriber());
         }
+        return subscriberResolver
+                .forUpdate(spec.identity(), spec.poolId(), context)
+                .thenCompose(holder -> billing.forRenewal(spec, holder, context)
+                        .thenCompose(resolved -> renew(resolved, holder, context)))
+                .thenApply(result -> new Renewed(firstView(result), result.token())
+                        .requestedAs(spec.identity().subscriber()));
+    }
+
+    private CompletableFuture<PoolCommands.Result> renew(RenewalSpec spec, Identity holder, CallContext context) {
         String poolId = spec.poolId();
         Idempotency idempotency = spec.idempotency();
         long commandId = context.ids().ofAllocation(spec.kind(), poolId, spec.identity(), idempotency.requestId());
-        return subscriberResolver
-                .forUpdate(spec.identity(), poolId, context)
-                .thenCompose(holder -> context.resolveGroup(poolId)
-                        .thenCompose(group -> group.isPresent() && spec.inUse() == null
-                                ? groupCalls.renew(group.get(), holder, spec, commandId, context)
-                                : spec.inUse() != null
-                                        ? new PoolGroupReclaim(groupAccess, holder, spec, spec.inUse(), context)
-                                                .submit(group.orElse(null), commandId)
-                                        : commands.submitOnce(
-                                                poolId,
-                                                commandId,
-                                                idempotency,
-                                                pool -> spec.command(pool, holder, 0),
-                                                context)))
-                .thenApply(result -> new Renewed(firstView(result), result.token())
-                        .requestedAs(spec.identity().subscriber()));
+        return context.resolveGroup(poolId)
+                .thenCompose(group -> group.isPresent() && spec.inUse() == null
+                        ? groupCalls.renew(group.get(), holder, spec, commandId, context)
+                        : spec.inUse() != null
+                                ? new PoolGroupReclaim(groupAccess, holder, spec, spec.inUse(), context)
+                                        .submit(group.orElse(null), commandId)
+                                : commands.submitOnce(
+                                        poolId,
+                                        commandId,
+                                        idempotency,
+                                        pool -> spec.command(pool, holder, 0),
+                                        context));
     }
 
     public CompletableFuture<Released> release(ReleaseRequest request, CallContext context) {

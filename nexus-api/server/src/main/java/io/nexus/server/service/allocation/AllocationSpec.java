@@ -88,12 +88,20 @@ record AllocationSpec(
 
     /** Returns the same request for the stored spelling of the subscriber id. */
     AllocationSpec withHolder(Identity stored) {
+        return with(stored, type);
+    }
+
+    AllocationSpec asPermanent() {
+        return with(holder, AllocType.PERMANENT);
+    }
+
+    private AllocationSpec with(Identity stored, @Nullable AllocType newType) {
         return new AllocationSpec(
                 stored,
                 poolId,
                 mac,
                 ip,
-                type,
+                newType,
                 ttlSeconds,
                 isOffer,
                 attachment,

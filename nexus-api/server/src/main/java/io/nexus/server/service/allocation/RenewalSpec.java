@@ -73,6 +73,21 @@ record RenewalSpec(
                 AllocationSpec.callerOf(scope, false));
     }
 
+    RenewalSpec asPermanent() {
+        return new RenewalSpec(
+                identity,
+                poolId,
+                isConfirm,
+                ip,
+                AllocType.PERMANENT,
+                ttlSeconds,
+                generation,
+                attachment,
+                idempotency,
+                inUse,
+                caller);
+    }
+
     /** The kind of request. It is hashed into the command id, so it must never change. */
     String kind() {
         return isConfirm ? "confirm" : inUse == null ? "renew" : "reclaim";

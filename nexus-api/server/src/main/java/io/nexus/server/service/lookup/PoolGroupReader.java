@@ -91,6 +91,21 @@ public final class PoolGroupReader {
         });
     }
 
+    /** Returns the holder's allocations and offers in all pools. */
+    public CompletableFuture<List<Allocation>> allocationsOf(Identity holder, CallContext context) {
+        return unitsOf(holder.subscriber(), new LineKeys().identity(holder), context)
+                .thenApply(found -> {
+                    List<Allocation> allocations = new ArrayList<>();
+                    for (StoredUnit unit : found.units()) {
+                        if (unit.row() instanceof AllocationRow row
+                                && row.holder().equals(holder)) {
+                            allocations.add(row.toAllocation(unit.pool(), unit.unit()));
+                        }
+                    }
+                    return allocations;
+                });
+    }
+
     /** Returns the row of one unit, if it has one. */
     public CompletableFuture<Optional<StoredUnit>> unit(PoolEntry pool, long unit) {
         return read(rows -> Optional.ofNullable(
