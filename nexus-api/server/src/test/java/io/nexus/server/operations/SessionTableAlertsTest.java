@@ -70,7 +70,7 @@ final class SessionTableAlertsTest {
         assertThat(nexus.alertKinds()).containsExactly("BNG_SILENT", "BNG_DUPLICATE_ID");
         assertThat(nexus.alert("BNG_SILENT")).contains("keeps 1 lease", "--bng=bng-1 --pool=homes --if-silent");
         assertThat(nexus.http.get("/metrics").body()).containsOnlyOnce("nexus_bng_silent{");
-        assertThat(nexus.post("gateways/bng-1/release", "{}")).contains("also names a BNG that is reporting");
+        assertThat(nexus.post("gateways/bng-1/release", "{}")).contains("names 2 BNGs");
         nexus.post("gateways/bng-1/release", "{'pool_id':'homes'}");
         assertThat(nexus.alertKinds()).isEmpty();
     }

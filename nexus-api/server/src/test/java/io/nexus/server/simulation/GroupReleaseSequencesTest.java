@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.server.service.Idempotency;
 import io.nexus.statemachine.model.Credential.Limits;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Reason;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +30,7 @@ class GroupReleaseSequencesTest {
 
     @ParameterizedTest
     @CsvSource({"true", "false"})
-    void releaseOfTheLeaseInAnotherPool_doesNotFreeTheRunningSessionsAddress(boolean isOneSegment) {
+    void releaseOfTheLeaseInAnotherPool_isRefused(boolean isOneSegment) {
         open(isOneSegment);
         ApiReply earlier = call(ApiRequest.allocate("ann", GROUP, "a"));
         String first = earlier.allocation().getPoolId();
@@ -41,11 +42,19 @@ class GroupReleaseSequencesTest {
         earlier = call(ApiRequest.renew(earlier.allocation(), first, "a"));
         running = call(ApiRequest.renew(running.allocation(), GROUP, "a"));
 
-        release(earlier);
+        assertThat(call(ApiRequest.release(earlier.allocation(), GROUP, "a", earlier.token()))
+                        .refusal())
+                .isEqualTo(Reason.INVALID_FIELD);
+        assertThat(call(ApiRequest.release(earlier.allocation(), GROUP, "a", ""))
+                        .refusal())
+                .isEqualTo(Reason.INVALID_FIELD);
 
-        assertThat(newcomer(running).refusal()).isNotNull();
-        assertThat(call(ApiRequest.reclaim(running.allocation(), "a")).refusal())
-                .isNull();
+        running = call(ApiRequest.renew(running.allocation(), GROUP, "a"));
+        assertThat(running.refusal()).isNull();
+        release(running); // its token fits no other lease
+        assertThat(newcomer(running).refusal()).isNull();
+        assertThat(call(ApiRequest.release(earlier.allocation(), first, "a", earlier.token())))
+                .isEqualTo(ApiReply.DONE);
     }
 
     /** The earlier lease has the generation that the running session's lease had before its move. */

@@ -120,7 +120,7 @@ public final class AllocationService {
         this.duration = meters.histogram(MetricNames.ALLOCATION_DURATION);
         this.exhaustion = new ExhaustionExplainer(silentLeasesByPool);
         this.lineLeases = new LineLeaseService(groupAccess, lookups, exhaustion, meters, this::recordMetrics);
-        this.groupCalls = new PoolGroupCalls(groupAccess);
+        this.groupCalls = new PoolGroupCalls(groupAccess, new GroupReleaseCheck(groupReader, lineLeases.statics()));
         this.reclaimConflicts = new ReclaimConflicts(groupReader, lineLeases::reportConflict);
     }
 

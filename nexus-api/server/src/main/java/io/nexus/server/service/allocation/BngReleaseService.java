@@ -149,16 +149,16 @@ public final class BngReleaseService {
     /**
      * Returns the identities of the BNGs that have this name or NAS address and are silent in all their pools.
      *
-     * <p>It refuses an id that a BNG which is silent in any pool shares with another that may still report, such as a
-     * factory default. The caller means the silent one, and the release would also free the addresses that the other has in use.
-     * The same holds for a reporting BNG during a cut-over, whose copied or direct accounting may stop alone.
+     * <p>It refuses an id that several BNGs share, such as a factory default, because the release would also free the addresses
+     * that the others have in use. The same holds for a reporting BNG during a cut-over, whose copied or direct accounting may
+     * stop alone.
      */
     private Set<Bng> silentBngs(String bngId, String poolId, CallContext context) {
         GroupEntry group = poolId.isEmpty() ? null : context.resolver().localGroup(poolId);
         List<String> poolIds = group == null ? List.of(poolId) : group.pools();
         long now = clock.millis();
         Set<Bng> silent = new HashSet<>();
-        List<BngStatus> late = new ArrayList<>();
+        Set<BngStatus> named = new HashSet<>();
         List<BngStatus> reporting = new ArrayList<>();
         for (BngStatus bng : BngSurvey.of(List.copyOf(context.directory().all()), context.directory(), Map.of(), now)) {
             if (!poolId.isEmpty()
@@ -169,7 +169,7 @@ public final class BngReleaseService {
             }
             if (bng.state() == BngStatus.State.SILENT
                     && bng.identities().stream().anyMatch(identity -> identity.hasLabel(bngId))) {
-                late.add(bng);
+                named.add(bng);
             }
             if (bng.isSilentInAllPools(now)) {
                 bng.identities().stream()
@@ -177,14 +177,16 @@ public final class BngReleaseService {
                         .forEach(silent::add);
             } else if (bng.identities().stream().anyMatch(identity -> labelsItsLeases(identity, bngId))) {
                 reporting.add(bng);
+                named.add(bng);
             }
         }
-        if (late.stream().anyMatch(one -> reporting.stream().anyMatch(other -> !other.equals(one)))) {
+        if (named.size() > 1 && !(reporting.isEmpty() && differOnlyInSource(named))) {
             throw Problem.field(
                             "gateway_id",
-                            "also names a BNG that is reporting. If `nexus bng list` shows a name or NAS address that only"
-                                    + " the silent one has, use that. Otherwise name a pool that only the silent one uses,"
-                                    + " or release its subscribers one by one.")
+                            "names %d BNGs, and the release would free the addresses of all of them. If the BNG is silent and"
+                                    + " `nexus bng list` shows a name or NAS address that only it has, use that. Otherwise name a"
+                                    + " pool that only this BNG uses, or release its subscribers one by one.",
+                            named.size())
                     .exception();
         }
         if (reporting.stream()
@@ -196,6 +198,17 @@ public final class BngReleaseService {
                     .exception();
         }
         return silent;
+    }
+
+    /** One BNG that has used two proxies looks like this. If it is dead, no other id could release it. */
+    private static boolean differOnlyInSource(Set<BngStatus> bngs) {
+        return bngs.stream().noneMatch(BngStatus::isOnApi)
+                && bngs.stream()
+                                .map(bng -> bng.identities().get(0))
+                                .map(identity -> List.of(identity.name(), identity.ipv4(), identity.ipv6()))
+                                .distinct()
+                                .count()
+                        == 1;
     }
 
     /** A lease records the name of its BNG, or the NAS address if there is no name. */

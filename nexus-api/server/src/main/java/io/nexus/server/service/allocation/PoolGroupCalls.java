@@ -31,9 +31,11 @@ final class PoolGroupCalls {
     private static final byte[] NO_MAC = {};
 
     private final PoolGroupAccess access;
+    private final GroupReleaseCheck releaseCheck;
 
-    PoolGroupCalls(PoolGroupAccess access) {
+    PoolGroupCalls(PoolGroupAccess access, GroupReleaseCheck releaseCheck) {
         this.access = access;
+        this.releaseCheck = releaseCheck;
     }
 
     /** Builds the command for the bound allocation. */
@@ -43,7 +45,7 @@ final class PoolGroupCalls {
          *
          * @param isHome true if the pool is in the pool group's home segment
          */
-        Command of(PoolEntry pool, Allocation binding, boolean isHome);
+        CompletableFuture<Command> of(PoolEntry pool, Allocation binding, boolean isHome);
     }
 
     /** Confirms or renews the bound allocation. Outside the home segment, only {@link KeepBinding} may confirm it. */
@@ -52,7 +54,7 @@ final class PoolGroupCalls {
         CommandFactory factory = (pool, binding, isHome) -> {
             requireBoundAddress(spec.ip(), pool, binding);
             if (isHome || !spec.isConfirm()) {
-                return spec.command(pool, holder, binding.generation());
+                return CompletableFuture.completedFuture(spec.command(pool, holder, binding.generation()));
             }
             Command keep = new KeepBinding(
                     pool.instance(),
@@ -65,7 +67,8 @@ final class PoolGroupCalls {
                     spec.type(),
                     spec.ttlSeconds(),
                     spec.attachment());
-            return spec.attachment().gateway().isEmpty() ? keep : new ClaimCommand.Call(keep, spec.caller());
+            return CompletableFuture.completedFuture(
+                    spec.attachment().gateway().isEmpty() ? keep : new ClaimCommand.Call(keep, spec.caller()));
         };
         CallIds ids = new CallIds(spec.idempotency(), commandId, CommandIds.after(commandId), false);
         return apply(group, holder, ids, factory, context);
@@ -76,7 +79,9 @@ final class PoolGroupCalls {
             GroupEntry group, Identity holder, ReleaseSpec spec, long commandId, CallContext context) {
         CommandFactory factory = (pool, binding, isHome) -> {
             requireBoundAddress(spec.ip(), pool, binding);
-            return spec.command(pool, holder, binding.generation());
+            return releaseCheck
+                    .requireUnambiguous(spec, group, binding, context)
+                    .thenApply(checked -> spec.command(pool, holder, binding.generation()));
         };
         return apply(
                 group,
@@ -276,14 +281,15 @@ final class PoolGroupCalls {
             return CompletableFuture.failedFuture(
                     noAllocation(binding.holder(), group.entry().id()).exception());
         }
-        Command command = factory.of(pool, binding, group.isHome(pool));
         Idempotency idempotency = ids.idempotency();
         // A call without a request id may try a second allocation, and the segment remembers its rejection of the
         // first.
         long commandId = idempotency.requestId() == null ? context.ids().next() : ids.commandId();
-        return ids.isRelease()
-                ? access.commands().submit(pool.spec().id(), commandId, idempotency, found -> command, context)
-                : access.commands().submitOnce(pool.spec().id(), commandId, idempotency, found -> command, context);
+        return factory.of(pool, binding, group.isHome(pool))
+                .thenCompose(command -> ids.isRelease()
+                        ? access.commands().submit(pool.spec().id(), commandId, idempotency, found -> command, context)
+                        : access.commands()
+                                .submitOnce(pool.spec().id(), commandId, idempotency, found -> command, context));
     }
 
     private static Problem noAllocation(Identity holder, String groupId) {

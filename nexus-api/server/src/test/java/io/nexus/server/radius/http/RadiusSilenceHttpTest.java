@@ -400,6 +400,30 @@ class RadiusSilenceHttpTest extends RadiusSessionTestBase {
         assertThat(release("bng-1", "{}").text("reason")).isEqualTo("INVALID_FIELD");
     }
 
+    @ParameterizedTest
+    @CsvSource({"192.0.2.2, 0", "192.0.2.1, 0", "192.0.2.2, 4"})
+    void releaseOfANameThatTwoReportingOrTwoSilentBngsShare_isRefused(String otherAddress, int silentIntervals) {
+        RadiusLine first = user(1).with("Packet-Src-IP-Address", "203.0.113.1").up();
+        RadiusLine second = user(2).with("NAS-IP-Address", otherAddress, "Packet-Src-IP-Address", "203.0.113.2")
+                .up();
+        pass(silentIntervals, 60);
+
+        assertThat(release("bng-1", "{}").body()).contains("INVALID_FIELD", "names 2 BNGs");
+        assertThat(first.leased()).containsExactly(true);
+        assertThat(second.leased()).containsExactly(true);
+    }
+
+    @Test
+    void silentBngThatHasUsedTwoProxies_isReleasedByItsName() {
+        RadiusLine first = user(1).with("Packet-Src-IP-Address", "203.0.113.1").up();
+        RadiusLine second = user(2).with("Packet-Src-IP-Address", "203.0.113.2").up();
+        pass(4, 60);
+
+        assertThat(release("bng-1", "{}").status()).isEqualTo(200);
+        assertThat(first.leased()).containsExactly(false);
+        assertThat(second.leased()).containsExactly(false);
+    }
+
     private HttpFixture.Answer release(String bng, String body) {
         return http.post("/api/v1/gateways/" + bng + "/release", body);
     }
