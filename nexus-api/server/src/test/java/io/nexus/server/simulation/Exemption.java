@@ -47,8 +47,6 @@ enum Exemption {
     APPARENT_CONFLICT(Category.SAFETY),
     /** A re-authentication has only a MAC address, and its lease has seen packets from a second BNG or proxy. */
     APPARENT_MOVE(Category.SAFETY, Population.ORDINARY),
-    /** A re-authentication reaches a replica that lacks the session's login, and shows an earlier lease of its line. */
-    UNREPLICATED_LOGIN(Category.SAFETY),
     /** The one-line policy refuses the re-authentication of a session that lacks an address family and shows nothing of its line. */
     ONE_LINE_POLICY(Category.SAFETY, Population.AMBIGUOUS),
     /** The history has the user name of the reports, or for an unreported static address the MAC address of the name's previous login. */

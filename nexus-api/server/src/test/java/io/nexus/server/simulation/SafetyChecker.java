@@ -185,15 +185,6 @@ final class SafetyChecker implements Observer {
                                                 < login.bng().longestIntervalMillis())
                                 && own.stream().anyMatch(lease -> lease.seemsAtAnotherBng(line, login)))
                 .unless(
-                        Exemption.UNREPLICATED_LOGIN,
-                        login.sentMillis() - connection.sinceMillis()
-                                        <= run.faults().lagMillisMax()
-                                && leases.activeSince(connection.login().sentMillis()
-                                                - run.faults().lagMillisMax())
-                                        .anyMatch(lease -> line.equals(lease.line)
-                                                && lease.beganMillis < connection.sinceMillis()
-                                                && !own.contains(lease)))
-                .unless(
                         Exemption.APPARENT_CONFLICT,
                         (run.population() != Population.IDENTIFIED
                                         || !connection.wasAcknowledgedBefore(login.sentMillis()))

@@ -318,15 +318,28 @@ public final class LoginPlan {
     /**
      * Returns the pools whose replica must catch up before the plan is made again. They have a lease of the login's circuit with
      * another remote id, and the replica may lack the redial whose session id proves the line. Or they contain the address that
-     * a renewal names.
+     * a renewal names. Or they form a group in which the user name has a lease.
      */
     public List<String> poolsToAwait() {
-        return Stream.concat(
+        return Stream.of(
                         filter(subscriber.leases(), this::hasOnlyOtherRemoteId).stream()
                                 .map(unit -> unit.pool().spec().id()),
-                        RenewedSession.poolsToAwait(request).stream())
+                        RenewedSession.poolsToAwait(request).stream(),
+                        filter(request.policy.sources(), this::hasLeaseInGroup).stream()
+                                .flatMap(source -> source.poolIds().stream()))
+                .flatMap(poolIds -> poolIds)
                 .distinct()
                 .toList();
+    }
+
+    /**
+     * The name's leases decide which identity a login tries first, and no leader sees all pools of a group. If such a lease has
+     * ended, a re-authentication could therefore get a new address in one pool although its session has a lease in another.
+     */
+    private boolean hasLeaseInGroup(LeaseSource source) {
+        return source.requested() == null
+                && source.poolIds().size() > 1
+                && !in(source, subscriber.leases()).isEmpty();
     }
 
     private boolean hasOnlyOtherRemoteId(StoredUnit unit) {
