@@ -126,7 +126,9 @@ final class ApiChannel {
                         run.trace().logRow(null, () -> attempt + " => " + reply);
                     }
                     // The address that a request names may have been excluded, or have left the pools.
-                    boolean mayBeInvalid = poolsChange && attempt.request.namesAddress();
+                    // A release names no address, so a pool group refuses it if it fits two leases.
+                    boolean mayBeInvalid =
+                            (poolsChange && attempt.request.namesAddress()) || attempt.request.isRelease();
                     if (reply.refusal() == Reason.INVARIANT_BROKEN
                             || (reply.refusal() == Reason.INVALID_FIELD && !mayBeInvalid)) {
                         run.finding(Kind.UNEXPECTED_ANSWER, attempt.line, null).report(attempt + " got " + reply);

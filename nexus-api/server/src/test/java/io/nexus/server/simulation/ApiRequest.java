@@ -198,6 +198,10 @@ record ApiRequest(String name, Type type, Call call) {
                 + (page.getPendingCount() > 0 ? " pending " + page.getPendingList() : "");
     }
 
+    boolean isRelease() {
+        return type == Type.RELEASE_WITH_TOKEN || type == Type.RELEASE_WITHOUT_TOKEN || type == Type.RELEASE_WITHOUT_ID;
+    }
+
     boolean namesAddress() {
         return type == Type.NAMES_ADDRESS || name.equals(CONFIRM);
     }
