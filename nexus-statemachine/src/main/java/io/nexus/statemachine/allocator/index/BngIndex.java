@@ -131,9 +131,14 @@ public final class BngIndex {
                 .toList();
     }
 
-    /** Returns the BNGs that share an attribute with this one, closest match first, so the limit drops the weakest. */
-    public List<Bng> findSimilar(Bng reported, int max) {
-        return units.keySet().stream()
+    /**
+     * Returns the BNGs that share an attribute with this one, closest match first, so the limit drops the weakest.
+     *
+     * @param further BNGs that count although they may have no lease
+     */
+    public List<Bng> findSimilar(Bng reported, Stream<Bng> further, int max) {
+        return Stream.concat(units.keySet().stream(), further)
+                .distinct()
                 .filter(reported::sharesAttributeWith)
                 .sorted(Comparator.comparing((Bng bng) -> !bng.isIdenticalTo(reported))
                         .thenComparing(bng -> !bng.mayBeSenderOf(reported))

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -29,7 +30,7 @@ public final class HoldIndex {
     private final RoaringBitmap declined = new RoaringBitmap();
     private final Map<String, List<Long>> declineTimes = new HashMap<>(); // by subscriber; never iterated
     private final Map<Bng, RoaringBitmap> trustedRestarts = new HashMap<>(); // never iterated
-    private final Map<Bng, RoaringBitmap> withheld = new HashMap<>(); // never iterated
+    private final Map<Bng, RoaringBitmap> withheld = new HashMap<>();
     private final Map<String, Integer> unstarted = new HashMap<>(); // by subscriber; never iterated
     private long count;
     private final RoaringBitmap suspects = new RoaringBitmap();
@@ -95,6 +96,11 @@ public final class HoldIndex {
     /** Returns the units that are withheld because a session of the BNG may use them. The caller must not modify them. */
     public RoaringBitmap withheldFor(Bng bng) {
         return withheld.getOrDefault(bng, new RoaringBitmap());
+    }
+
+    /** Returns the BNGs for which units are withheld, in no defined order. */
+    public Stream<Bng> bngsOfWithheld() {
+        return withheld.keySet().stream();
     }
 
     /** Counts the subscriber's withheld units whose login has had no Start. */

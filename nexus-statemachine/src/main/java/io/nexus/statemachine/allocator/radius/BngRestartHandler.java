@@ -25,6 +25,7 @@ import io.nexus.statemachine.command.SessionCommand.FindBngs;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
 import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Prefix;
@@ -72,10 +73,14 @@ public final class BngRestartHandler {
         this.writer = writer;
     }
 
+    /** A BNG also counts if it has no lease left, because its restart shortens the waits of the addresses that are withheld for it. */
     public Outcome find(FindBngs command, @Nullable PoolState pool) {
-        return pool == null
-                ? Rejections.unknownPool(command.instance())
-                : new Outcome.BngsFound(pool.bngs().findSimilar(command.like(), BNGS_MAX));
+        if (pool == null) {
+            return Rejections.unknownPool(command.instance());
+        }
+        Stream<Bng> ofWithheld =
+                pool.holds().bngsOfWithheld().filter(bng -> !bng.isOnApi() && bng.mayBeSenderOf(command.like()));
+        return new Outcome.BngsFound(pool.bngs().findSimilar(command.like(), ofWithheld, BNGS_MAX));
     }
 
     public Outcome end(EndBngSessions command, @Nullable PoolState pool) {
@@ -209,7 +214,7 @@ public final class BngRestartHandler {
         for (long unit : units) {
             UnitState lease = transaction.unit(pool, unit);
             if (!lease.isAllocated()) {
-                transaction.withholdings().onRestart(lease);
+                transaction.withholdings().onRestart(lease, command.restartedAtMillis());
             } else if (!bngReleases.applyCutoff(lease)) {
                 Suspicion suspicion = infer(lease, command, queuedMillis);
                 boolean hasEnded = command.isUnbound()

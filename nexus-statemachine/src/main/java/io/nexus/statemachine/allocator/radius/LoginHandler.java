@@ -348,8 +348,13 @@ public final class LoginHandler {
         }
         FormerRow suspect = suspectSelector.taken();
         sessions.inheritDoubt(suspect, suspectSelector.hasTakenOwn());
+        // Of several waiting logins, any may be the last to be rolled back, so each carries the address's earlier wait.
+        long waitMillis = suspectSelector.takenWaitMillis();
+        for (AccountingSession other : usage.sessions()) {
+            waitMillis = Math.max(waitMillis, other.timing().rollbackWaitMillis());
+        }
         sessions.add(SessionStates.pending(attempt, before, suspect != null, transaction.clockMillis())
-                .withTiming(SessionTiming.ofLogin(rollbackLine, suspectSelector.takenWaitMillis())));
+                .withTiming(SessionTiming.ofLogin(rollbackLine, waitMillis)));
         LeaseUsage next = sessions.toUsage(binding.at(lease.row().attachment().gateway()));
         // A new lease is verified, even if it inherits its doubt from an unverified one.
         writer.write(lease, suspect == null ? next : lease.pool().lostWrites().afterReport(next, true));

@@ -5,6 +5,7 @@ import static io.nexus.statemachine.allocator.session.Loops.any;
 import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.EndReason;
+import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.ExpiryGuardRow;
 import io.nexus.statemachine.rows.FormerRow;
@@ -42,8 +43,7 @@ public record Withholdings(BatchTransaction transaction) {
         }
         long owedMillis = switch (suspicion.cause()) {
             case NO_START ->
-                // The rollback of a login brings its own wait, which is that of the address before the login.
-                (reason == EndReason.UNCONFIRMED && !suspicion.lease().stage().isOffer())
+                isRollback(suspicion.lease(), reason)
                                 || pool.holds().countUnstarted(former.holder().subscriber()) >= UNSTARTED_MAX
                         ? 0
                         : restOfDay(pool, suspicion);
@@ -57,6 +57,18 @@ public record Withholdings(BatchTransaction transaction) {
             default -> 0;
         };
         return former.withSuspicion(suspicion.withheldFor(elapsedMillis(former), owedMillis));
+    }
+
+    /**
+     * True if nothing but a refused login had the lease. No BNG was given the address, so the rollback brings only the wait that the
+     * address had before the login.
+     */
+    private static boolean isRollback(AllocationRow lease, EndReason reason) {
+        return !lease.stage().isOffer()
+                && (reason == EndReason.UNCONFIRMED
+                        || (reason == EndReason.RELEASED
+                                && lease.usage().sessions().size() == 1
+                                && lease.usage().doubtSinceMillis() == 0));
     }
 
     /** The day runs from the first doubt, which an offer or a later session of the address may have inherited. */
@@ -102,10 +114,12 @@ public record Withholdings(BatchTransaction transaction) {
                 elapsedMillis(former(unit)), Math.min(remainingMillis(unit), unlisted.answerMillis()));
     }
 
-    /** Shortens the wait of an address to that after an Accounting-On. */
-    public void onRestart(UnitState unit) {
-        long answerMillis = Objects.requireNonNull(unit.suspicion()).answerMillis();
-        if (answerMillis < remainingMillis(unit)) {
+    /** Shortens the wait of an address to that after an Accounting-On, unless its session was heard after the restart. */
+    public void onRestart(UnitState unit, long restartedAtMillis) {
+        Suspicion before = Objects.requireNonNull(unit.suspicion());
+        long answerMillis = before.answerMillis();
+        if (answerMillis < remainingMillis(unit)
+                && !any(before.lease().usage().sessions(), session -> session.seenAtMillis() > restartedAtMillis)) {
             Withholding shorter = Withholding.starting(elapsedMillis(former(unit)), answerMillis);
             transaction.suspects().update(unit, suspicion -> suspicion.with(shorter));
         }
