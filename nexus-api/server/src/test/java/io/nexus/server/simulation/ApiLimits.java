@@ -46,8 +46,8 @@ final class ApiLimits implements ApiObserver {
     /** Those of them that have not renewed since. */
     private final Set<ApiSession> forgotten = new HashSet<>();
 
-    /** The sessions that a full pool gave an address in use. A restore, or a reclaim after a release, may return that address to its earlier user. */
-    private final Set<ApiSession> doubled = new HashSet<>();
+    /** The sessions that a full pool gave an address in use, with the limit that permitted it. A restore, or a reclaim after a release, may return that address to its earlier user. */
+    private final Map<ApiSession, Exemption> doubled = new HashMap<>();
 
     /** For the earlier user of such an address, the session that the full pool gave it to. */
     private final Map<ApiSession, ApiSession> doubledBy = new HashMap<>();
@@ -173,7 +173,7 @@ final class ApiLimits implements ApiObserver {
                 .findFirst()
                 .orElse(null);
         if (reuse != null) {
-            doubled.add(later);
+            doubled.put(later, reuse);
             doubledBy.put(earlier, later);
             return reuse;
         }
@@ -182,8 +182,9 @@ final class ApiLimits implements ApiObserver {
 
     @Nullable
     Exemption ofUnprotected(ApiSession session) {
-        if (isRadius(session) && limitsOf(session, reusesOf(session)).findAny().isPresent()) {
-            return Exemption.FULL_POOL;
+        Exemption reuse = limitsOf(session, reusesOf(session)).findFirst().orElse(null);
+        if (isRadius(session) && reuse != null) {
+            return reuse;
         }
         return forgotten.contains(session) ? Exemption.FORGOTTEN_ADDRESS : ofStandby(session);
     }
@@ -194,10 +195,10 @@ final class ApiLimits implements ApiObserver {
         if (reuse != null) {
             return reuse;
         }
-        if (doubled.contains(session)
+        if (doubled.containsKey(session)
                 && (forgotten.contains(session)
-                        || reusesOf(session).anyMatch(each -> releases.limitOf(session, each.atMillis) != null))) {
-            return Exemption.FULL_POOL;
+                        || reusesOf(session).anyMatch(each -> releases.mayHaveHit(session, each.atMillis)))) {
+            return doubled.get(session);
         }
         UnitRow row = rows.get(session.address);
         boolean isSettled = row == null || (row instanceof FormerRow && row.suspicion() == null);
@@ -206,7 +207,7 @@ final class ApiLimits implements ApiObserver {
                 && !(later.hasEnded && isSettled)
                 && withLostGrant.contains(later)
                 && reusesOf(session).anyMatch(each -> each.isBy(later))) {
-            return Exemption.FULL_POOL;
+            return doubled.get(later);
         }
         if (isForgottenAndNotAwaited(session)
                 && (reusesOf(session).findAny().isPresent()
@@ -229,7 +230,7 @@ final class ApiLimits implements ApiObserver {
                 && grants.stream()
                         .anyMatch(grant -> session.subscriber.equals(grant.attempt.line())
                                 && grant.attempt.sentMillis() < session.requestedMillis
-                                && releases.limitOf(session, grant.apparentMillis + grant.attempt.ageMillis()) != null);
+                                && releases.mayHaveHit(session, grant.apparentMillis + grant.attempt.ageMillis()));
     }
 
     @Nullable
@@ -264,10 +265,18 @@ final class ApiLimits implements ApiObserver {
     private Stream<Exemption> limitsOf(ApiSession session, Stream<Reuse> ofItsAddress) {
         return ofItsAddress
                 .filter(Reuse::isLastResort)
-                .map(reuse -> reuse.atMillis >= session.deadlineMillis() || isForgottenAndNotAwaited(session)
-                        ? Exemption.FULL_POOL
-                        : releases.limitOf(session, reuse.atMillis))
+                .map(reuse -> limitOf(session, reuse))
                 .filter(Objects::nonNull);
+    }
+
+    /** A RADIUS session has no deadline, and its silence withholds the address for longer than a run lasts. */
+    private @Nullable Exemption limitOf(ApiSession session, Reuse reuse) {
+        if (isForgottenAndNotAwaited(session)) {
+            return Exemption.FORGOTTEN_ADDRESS;
+        }
+        return reuse.atMillis >= session.deadlineMillis() && !isRadius(session)
+                ? Exemption.KEPT_PAST_DEADLINE
+                : releases.limitOf(session, reuse.atMillis);
     }
 
     /** A RADIUS session has no claim that the next lease of its address could inherit, so one reuse leaves it unprotected from all. */

@@ -15,7 +15,6 @@ final class ApiSafetyChecker implements ApiObserver {
     private final Run run;
     private final SimulatedCluster cluster;
     private final ApiTopology topology;
-    private final SpareAddresses spare;
     private final ApiLimits limits;
 
     /** A newer session of the subscriber, and when it came up on the same address. */
@@ -29,11 +28,10 @@ final class ApiSafetyChecker implements ApiObserver {
     private final Map<ApiSession, Duplicate> duplicates = new HashMap<>();
     private int logins;
 
-    ApiSafetyChecker(Run run, SimulatedCluster cluster, ApiTopology topology, SpareAddresses spare, ApiLimits limits) {
+    ApiSafetyChecker(Run run, SimulatedCluster cluster, ApiTopology topology, ApiLimits limits) {
         this.run = run;
         this.cluster = cluster;
         this.topology = topology;
-        this.spare = spare;
         this.limits = limits;
     }
 
@@ -58,12 +56,6 @@ final class ApiSafetyChecker implements ApiObserver {
                         .report(earlier + ", and " + session);
                 if (excuse != null) {
                     duplicates.put(session, new Duplicate(earlier, excuse));
-                }
-                if (excuse == Exemption.FULL_POOL) {
-                    run.verdict()
-                            .fullPoolUse
-                            .add(spare.percentOfFamily(
-                                    session.address, topology.sessions().map(each -> each.address)));
                 }
             } else if (!earlier.equals(session)) {
                 displaced.put(earlier, new Move(session, run.loop().now()));

@@ -24,7 +24,7 @@ final class ApiSimulation {
         boolean losesWrites = losesWrites(seed);
         // Both of these models spare the nodes the session records of RADIUS.
         Model model = new Model(!losesWrites, losesWrites, Set.of(), false, false);
-        return new Setup(seed, Population.IDENTIFIED, size, random -> model, Faults::random);
+        return new Setup(seed, Population.IDENTIFIED, PoolSize.chosenOr(size), random -> model, Faults::random);
     }
 
     static boolean losesWrites(long seed) {
@@ -50,7 +50,7 @@ final class ApiSimulation {
             Provisioning provisioning = new Provisioning(run, cluster, topology, progress, settings);
             SpareAddresses spare = new SpareAddresses(run.loop(), cluster.capacities());
             ApiLimits limits = new ApiLimits(run, cluster, topology, spare);
-            ApiSafetyChecker safety = new ApiSafetyChecker(run, cluster, topology, spare, limits);
+            ApiSafetyChecker safety = new ApiSafetyChecker(run, cluster, topology, limits);
             topology.observers.addAll(List.of(limits, safety));
             cluster.listenToRows(limits::rowChanged);
             cluster.listenToRows(spare::rowChanged);
@@ -89,7 +89,7 @@ final class ApiSimulation {
                     verdict.failures,
                     verdict.counts,
                     verdict.excused,
-                    verdict.fullPoolUse,
+                    verdict.logins,
                     run.trace().scenarios(),
                     safety.logins(),
                     run.loop().tasks());

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * the wait. If the pool still knows a running session of its BNG, that time counts from the return of the BNG's accounting.
  */
 final class DisasterLimits implements Limits {
-    /** These end a lease too early. They leave its address suspect, so only a full pool may give it to another line. */
+    /** These end a lease too early. They leave its address suspect, so only a login without another choice may get it. */
     private static final Set<Exemption> EARLY_ENDS = Set.of(
             Exemption.FORGOTTEN_SIBLING, Exemption.MISDATED_REPLAY, Exemption.RELEARNT_NAME, Exemption.UNDATED_BACKLOG);
 
@@ -207,11 +207,13 @@ final class DisasterLimits implements Limits {
     public @Nullable Exemption ofDuplicate(AddressUse earlier, Connection later) {
         Exemption why = earlier.whyUnprotected;
         if (why != null && EARLY_ENDS.contains(why)) {
-            if (lastResortMillis.getOrDefault(earlier.address, 0L) >= earlier.unprotectedMillis) {
-                return why;
+            boolean isForced = lastResortMillis.getOrDefault(earlier.address, 0L) >= earlier.unprotectedMillis
+                    || earlier.address.equals(later.line().staticAddress());
+            if (isForced && earlier.line.user().equals(later.line().user())) {
+                return Exemption.SHARED_USER_NAME;
             }
-            if (earlier.address.equals(later.line().staticAddress())) {
-                return Exemption.STATIC_REQUEST;
+            if (isForced && why != Exemption.UNDATED_BACKLOG) { // a lease that had no Start is withheld
+                return why;
             }
         } else if (why != null) {
             return why;

@@ -9,10 +9,16 @@ import io.nexus.server.simulation.Violation.Category;
 enum Exemption {
     /** The second line of a user name sends what the first would send to redial; see {@link Lookalikes}. */
     LOOKALIKE_LINE(Category.SAFETY, Population.AMBIGUOUS),
-    /** A login gets a suspect address in use, because its pools have no free or softly held one. */
-    FULL_POOL(Category.SAFETY),
-    /** A login gets a suspect address in use, because that is its static address. */
-    STATIC_REQUEST(Category.SAFETY),
+    /** No report of a connection has been committed for 1.5 intervals after a false Accounting-On; see {@link ForcedGrants}. */
+    SILENT_AFTER_RESTART(Category.SAFETY),
+    /** A Stop of another session of the line has arrived since the connection's last report; see {@link ForcedGrants}. */
+    STOP_OF_OTHER_SESSION(Category.SAFETY),
+    /** A BNG on the API has kept a session past its deadline, and the pools have no spare address. */
+    KEPT_PAST_DEADLINE(Category.SAFETY),
+    /** A release without a token or a gateway id has hit a newer session of the subscriber, and the pools have no spare address. */
+    LATE_RELEASE(Category.SAFETY),
+    /** A failed BNG has released a session without a deadline that its standby has, and the pools have no spare address. */
+    RELEASED_WITHOUT_DEADLINE(Category.SAFETY),
     /** A connection has lost any number of reports in a row, while other reports of its BNG arrived. */
     LOST_REPORTS(Category.SAFETY),
     /** The BNG has sent Accounting-On since the login. */
@@ -59,7 +65,7 @@ enum Exemption {
     UNNAMED_STANDBY(Category.SAFETY),
     /** An operator has released the lease of a BNG that synchronizes, or all its leases, or has resumed a learning pool. */
     OPERATOR_ORDER(Category.SAFETY),
-    /** No call of a BNG that synchronizes has covered the pool for {@code leases.silent_bng_max}. */
+    /** No call of a BNG that synchronizes has covered the pool for the {@code leases.silent_bng_max} that an operator has set. */
     LONG_SILENCE(Category.SAFETY),
     /** A BNG that synchronizes began to use the pool in lost writes, and none of its calls covered the pool while that learned. */
     UNKNOWN_CUT_OFF_BNG(Category.SAFETY),
@@ -72,12 +78,14 @@ enum Exemption {
     BEFORE_TWO_TABLES(Category.SAFETY),
     /** Before the pool had the promise, it leased an address in use to another subscriber. Tables without user names agree with that lease. */
     LEASED_BEFORE_TWO_TABLES(Category.SAFETY),
-    /** The reuse rule tells subscribers apart by their user names, so it does not protect two lines of one name from each other. */
+    /** The waits tell subscribers apart by their user names, so they do not protect two lines of one name from each other. */
     SHARED_USER_NAME(Category.SAFETY, Population.AMBIGUOUS),
     /** Leases whose end Nexus cannot prove fill the pools, for up to {@code leases.silent_bng_max}. */
     POOL_AWAITS_EVIDENCE(Category.RECOVERY),
     /** Such a lease blocks a static address or the one-line policy, and the packets do not prove that it is this line's. */
     LINE_AWAITS_EVIDENCE(Category.RECOVERY),
+    /** A static address is withheld, because the lease of another user name has ended without proof less than a day ago. */
+    STATIC_ADDRESS_WITHHELD(Category.RECOVERY),
     /** A BNG's packets have come through two proxies, so its label seems to belong to two BNGs, and Nexus refuses its tables. */
     AMBIGUOUS_LABEL(Category.RECOVERY),
     /** A forced recovery has found two subscribers on an address, which stays quarantined until the operator dismisses that. */

@@ -13,9 +13,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ExemptionCeilingsTest {
-    private static final Excuse DUPLICATE = new Excuse(Kind.ADDRESS_ON_TWO_LINES, Exemption.FULL_POOL);
+    private static final Excuse DUPLICATE = new Excuse(Kind.ADDRESS_ON_TWO_LINES, Exemption.LATE_RELEASE);
     private static final String HEADER = "exemption kind first second";
-    private static final String ROW = "FULL_POOL  ADDRESS_ON_TWO_LINES  2  5";
+    private static final String ROW = "LATE_RELEASE  ADDRESS_ON_TWO_LINES  2  5";
 
     private final ExemptionCeilings ceilings = new ExemptionCeilings(List.of("# a comment", HEADER, "", ROW));
 
@@ -28,19 +28,19 @@ class ExemptionCeilingsTest {
     void eachPopulation_hasItsOwnCeiling() {
         assertThatCode(() -> ceilings.require("second", Map.of(DUPLICATE, 5))).doesNotThrowAnyException();
         assertThatThrownBy(() -> ceilings.require("first", Map.of(DUPLICATE, 3)))
-                .hasMessageEndingWith("FULL_POOL has excused 3 ADDRESS_ON_TWO_LINES, and its ceiling is 2");
+                .hasMessageEndingWith("LATE_RELEASE has excused 3 ADDRESS_ON_TWO_LINES, and its ceiling is 2");
     }
 
     @Test
     void kindWithoutARow_hasTheCeilingZero() {
-        Excuse unlisted = new Excuse(Kind.HISTORY_WRONG, Exemption.FULL_POOL);
+        Excuse unlisted = new Excuse(Kind.HISTORY_WRONG, Exemption.LATE_RELEASE);
 
         assertThatThrownBy(() -> ceilings.require("first", Map.of(unlisted, 1)))
                 .hasMessageEndingWith("its ceiling is 0");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {ROW, "FULL_POOL HISTORY_WRONG 1"})
+    @ValueSource(strings = {ROW, "LATE_RELEASE HISTORY_WRONG 1"})
     void repeatedOrShortRow_isRefused(String row) {
         assertThatThrownBy(() -> new ExemptionCeilings(List.of(HEADER, ROW, row)))
                 .hasMessageContaining("needs one row");

@@ -13,18 +13,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The limits of an {@link ImpatientSchedule}. A lease in use may end only if the packets suggest that its connection has ended.
- * Even then, no other line gets the address while its pools have a spare one. A failed path, a cut-off node or a long
- * interval therefore causes no duplicate even in a full pool.
+ * Even then, no other line gets the address while its pools have a spare one, and {@link ForcedGrants} decides the other cases.
  */
 final class ImpatientLimits implements Limits {
-    /** A grant of an address that the login has requested, or for which no spare address was left. */
-    private record ForcedGrant(AccessLine line, long atMillis, Exemption reason) {}
-
     private final Run run;
     private final EventLoop loop;
     private final SimulatedCluster cluster;
     private final Observations seen;
-    private final Map<String, ForcedGrant> forcedGrants = new HashMap<>();
+    private final ForcedGrants forcedGrants;
     private final IdentityHashMap<Packet, Long> receivedMillis = new IdentityHashMap<>();
     private final IdentityHashMap<Packet, SimulatedNode> receivers = new IdentityHashMap<>();
     private final UnconfirmedSessions unconfirmed;
@@ -41,24 +37,17 @@ final class ImpatientLimits implements Limits {
         this.loop = run.loop();
         this.seen = seen;
         unconfirmed = new UnconfirmedSessions(run, seen);
+        forcedGrants = run.observe(new ForcedGrants(run, seen, unconfirmed));
     }
 
     @Override
     public void began(AddressUse use) {
-        ForcedGrant grant = forcedGrants.get(use.address);
-        if (grant != null && !grant.line.equals(use.line) && grant.atMillis >= use.login.sentMillis()) {
-            use.loseProtection(grant.reason, grant.atMillis);
-        }
+        forcedGrants.judge(use);
     }
 
     @Override
     public @Nullable Exemption ofDuplicate(AddressUse earlier, Connection later) {
-        ForcedGrant grant = forcedGrants.get(earlier.address);
-        if (grant == null || grant.atMillis < Math.min(later.login().sentMillis(), earlier.fromMillis)) {
-            return null;
-        }
-        run.trace().reached(Scenario.LIVE_ADDRESS_REUSED_IN_FULL_POOL);
-        return grant.reason;
+        return forcedGrants.ofDuplicate(earlier, later);
     }
 
     @Override
@@ -149,22 +138,13 @@ final class ImpatientLimits implements Limits {
 
     private void granted(String address, Packet login) {
         String attribute = Answer.attributeOf(address);
-        if (address.equals(login.line().staticAddress())) {
-            forced(address, login, Exemption.STATIC_REQUEST);
-        } else if (!seen.spare().hasSpareSince(attribute, receivedMillis.get(login), cluster.reservations())) {
-            forced(address, login, Exemption.FULL_POOL);
+        if (address.equals(login.line().staticAddress())
+                || !seen.spare().hasSpareSince(attribute, receivedMillis.get(login), cluster.reservations())) {
+            forcedGrants.add(address, login.line());
         } else if (seen.tables().current().stream()
                 .anyMatch(use -> !seen.leases().isLeased(use.address)
                         && Answer.attributeOf(use.address).equals(attribute))) {
             run.trace().reached(Scenario.LIVE_ADDRESS_PASSED_OVER);
-        }
-    }
-
-    private void forced(String address, Packet login, Exemption reason) {
-        forcedGrants.put(address, new ForcedGrant(login.line(), loop.now(), reason));
-        AddressUse use = seen.tables().useOf(address);
-        if (use != null && !use.line.equals(login.line())) {
-            use.loseProtection(reason, loop.now());
         }
     }
 

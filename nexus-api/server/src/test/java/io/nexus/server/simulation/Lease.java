@@ -9,6 +9,9 @@ final class Lease {
     final String address;
     final long beganMillis;
 
+    /** The user name under which Nexus stores the lease. */
+    final String subscriber;
+
     /** The logins that were given the lease. */
     final Set<VisibleLine> logins = new HashSet<>();
 
@@ -32,8 +35,9 @@ final class Lease {
 
     long endedMillis = Long.MAX_VALUE;
 
-    Lease(String address, @Nullable AccessLine line, long beganMillis) {
+    Lease(String address, String subscriber, @Nullable AccessLine line, long beganMillis) {
         this.address = address;
+        this.subscriber = subscriber;
         this.line = line;
         this.beganMillis = beganMillis;
     }

@@ -10,7 +10,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,8 @@ final class Leases implements Observer {
     private final Map<String, Lease> latest = new TreeMap<>();
     private final List<Lease> all = new ArrayList<>();
     private final Map<String, Integer> generations = new HashMap<>();
+
+    private final Set<String> withheld = new TreeSet<>();
 
     /** When the first Stop of each {@link Packet#session} arrived. */
     private final Map<String, Long> firstStopMillis = new HashMap<>();
@@ -51,11 +55,20 @@ final class Leases implements Observer {
         return all.stream().filter(lease -> lease.endedMillis >= millis);
     }
 
+    /** Returns the addresses that have no lease, and still go to no other user name. */
+    Set<String> withheld() {
+        return withheld;
+    }
+
     boolean isLeased(String address) {
         return generations.containsKey(address);
     }
 
     void rowChanged(String address, @Nullable UnitRow row) {
+        withheld.remove(address);
+        if (row instanceof FormerRow former && former.withholding() != null) {
+            withheld.add(address);
+        }
         Integer generation = null;
         if (row instanceof AllocationRow lease) {
             generation = lease.generation();
@@ -81,7 +94,10 @@ final class Leases implements Observer {
         }
         return former.suspicion() == null
                 ? former.kind() + " for " + (former.freeAtMillis() - former.endedAtMillis()) / 1_000 + " s"
-                : "suspect: " + former.suspicion().cause();
+                : "suspect: " + former.suspicion().cause()
+                        + (former.withholding() == null
+                                ? ""
+                                : ", withheld for " + former.withholding().owedMillis() / 1_000 + " s");
     }
 
     private void begin(String address, Identity holder) {
@@ -93,7 +109,7 @@ final class Leases implements Observer {
                 || (cause.isAccessRequest()
                         && !holder.subscriber()
                                 .equalsIgnoreCase(cause.attributes().get("User-Name")));
-        Lease lease = new Lease(address, isPassedOn ? null : cause.line(), loop.now());
+        Lease lease = new Lease(address, holder.subscriber(), isPassedOn ? null : cause.line(), loop.now());
         run.trace().logRow(lease.line, () -> "  lease of " + address + " begins for " + holder.subscriber());
         lease.hasReportedName = (cause == null || !cause.isAccessRequest())
                 && (lease.line == null || !holder.subscriber().equalsIgnoreCase(lease.line.user() + "@" + Isp.REALM));

@@ -67,7 +67,7 @@ final class ListingSimulation {
                     verdict.failures,
                     verdict.counts,
                     verdict.excused,
-                    List.of(),
+                    verdict.logins,
                     run.trace().scenarios(),
                     checker.logins(),
                     run.loop().tasks());

@@ -1,6 +1,7 @@
 package io.nexus.server.simulation;
 
 import java.util.List;
+import java.util.Locale;
 
 /** How many addresses the lines of a run share. A <em>layout</em> lists the CIDRs or ranges of one address family's pools. */
 enum PoolSize {
@@ -45,5 +46,14 @@ enum PoolSize {
         this.linesMax = linesMax;
         this.ipv4Layouts = ipv4Layouts;
         this.ipv6Layouts = ipv6Layouts;
+    }
+
+    /** Returns the size that {@code nexus.pools} names, or else the seed's own. */
+    static PoolSize chosenOr(PoolSize ofSeed) {
+        return isChosen() ? valueOf(System.getProperty("nexus.pools").toUpperCase(Locale.ROOT)) : ofSeed;
+    }
+
+    static boolean isChosen() {
+        return !System.getProperty("nexus.pools", "").isEmpty();
     }
 }

@@ -67,7 +67,7 @@ final class RadiusSimulation {
             List<Violation> failures,
             Map<Kind, Integer> counts,
             Map<Verdict.Excuse, Integer> excused,
-            List<Integer> fullPoolUse,
+            Map<LoginCounter.Outcome, Integer> outcomes,
             Set<Enum<?>> scenarios,
             int logins,
             long tasks) {}
@@ -96,6 +96,7 @@ final class RadiusSimulation {
             run.observe(schedule.limits());
             run.observe(new SafetyChecker(run, cluster, seen, schedule.limits()));
             run.observe(new AnswerChecker(run, cluster));
+            run.observe(new LoginCounter(run));
             QualityChecker quality =
                     run.observe(new QualityChecker(run, seen.leases(), refusals, settings, cluster.clocks));
 
@@ -110,7 +111,7 @@ final class RadiusSimulation {
                     verdict.failures,
                     verdict.counts,
                     verdict.excused,
-                    verdict.fullPoolUse,
+                    verdict.logins,
                     run.trace().scenarios(),
                     quality.logins(),
                     run.loop().tasks());

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>The running sessions go on. Within 30 minutes the pools resume, and each offline line with its own user name logs in if the
  *       session tables leave room for it.
  *   <li>All lines hang up, some without a Stop, and the operator sets {@code leases.silent_bng_max} to five minutes. All leases
- *       end within four hours.
- *   <li>All lines with their own user name log in again. No lease is left that could excuse a refusal.
+ *       and all waits end within four hours.
+ *   <li>All lines with their own user name log in again. No lease or wait is left that could excuse a refusal.
  * </ol>
  */
 final class Recovery implements Observer {
@@ -131,11 +131,15 @@ final class Recovery implements Observer {
         cluster.run(Connection.STOP_BUFFER_MILLIS_MAX + Bng.DRAIN_MILLIS);
         cluster.limitSilence(SILENCE_LIMIT_MILLIS);
         long deadline = run.loop().now() + EXPIRY_WAIT_MILLIS;
-        while (leases.active().findAny().isPresent() && run.loop().now() < deadline) {
+        while ((leases.active().findAny().isPresent() || !leases.withheld().isEmpty())
+                && run.loop().now() < deadline) {
             cluster.run(60_000);
         }
         leases.active()
                 .forEach(lease -> run.finding(Kind.LEASE_NEVER_ENDED, lease.line, lease.address)
                         .report(lease.address + " is still leased"));
+        leases.withheld()
+                .forEach(address ->
+                        run.finding(Kind.LEASE_NEVER_ENDED, null, address).report(address + " is still withheld"));
     }
 }

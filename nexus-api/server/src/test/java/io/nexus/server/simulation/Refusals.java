@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +63,9 @@ final class Refusals {
                     .anyMatch(family -> !seen.spare().hasAvailableSince(family, since, reserved));
             return isFull ? Exemption.POOL_AWAITS_EVIDENCE : null;
         }
+        if (answer.refusal() == Reason.ADDRESS_QUARANTINED && mayBeWithheld(line, login)) {
+            return Exemption.STATIC_ADDRESS_WITHHELD;
+        }
         boolean isBlocked = !answer.isTransient()
                 && seen.leases()
                         .activeSince(since)
@@ -70,6 +74,14 @@ final class Refusals {
                                 : lease.line == null || lease.line.user().equals(line.user()))
                         .anyMatch(lease -> lease.mayBeOfAnotherLine(line, login));
         return isBlocked ? Exemption.LINE_AWAITS_EVIDENCE : null;
+    }
+
+    /** True if the last lease of the line's static address had another user name, and has ended less than a day ago. */
+    private boolean mayBeWithheld(AccessLine line, Login login) {
+        Lease last = line.staticAddress() == null ? null : seen.leases().latest(line.staticAddress());
+        return last != null
+                && !last.subscriber.equalsIgnoreCase(login.userName())
+                && run.loop().now() - last.endedMillis < TimeUnit.DAYS.toMillis(1);
     }
 
     /** Returns an address whose events may explain why the line is refused, or null. */

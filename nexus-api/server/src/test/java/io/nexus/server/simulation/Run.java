@@ -40,6 +40,10 @@ final class Run {
         return setup.population();
     }
 
+    int featureLevel() {
+        return setup.featureLevel();
+    }
+
     PoolSize poolSize() {
         return setup.poolSize();
     }

@@ -68,18 +68,12 @@ final class SafetyChecker implements Observer {
     }
 
     private void duplicated(AddressUse earlier, Connection later) {
-        Exemption excuse = run.finding(Kind.ADDRESS_ON_TWO_LINES, earlier.line, earlier.address)
+        run.finding(Kind.ADDRESS_ON_TWO_LINES, earlier.line, earlier.address)
                 .unless(
                         Exemption.LOOKALIKE_LINE,
                         lookalikes.areIndistinguishable(later.line(), later.login(), earlier.connection))
                 .unless(limits.ofDuplicate(earlier, later))
                 .report(later.line() + " and " + earlier.line + " use " + earlier.address);
-        if (excuse == Exemption.FULL_POOL) {
-            run.verdict()
-                    .fullPoolUse
-                    .add(spare.percentOfFamily(
-                            earlier.address, tables.current().stream().map(use -> use.address)));
-        }
         leases.latest(earlier.address).isDisputed = true;
     }
 

@@ -34,7 +34,7 @@ record SeedRange(long first, long count, int fixedCount, boolean isRepeat) {
 
     /** True if the range has all fixed seeds and no others, so that its totals can be compared with recorded ones. */
     boolean isFixed() {
-        return first == 1 && count == fixedCount;
+        return first == 1 && count == fixedCount && !PoolSize.isChosen();
     }
 
     boolean failsTest(long seed, Kind kind) {

@@ -85,7 +85,7 @@ final class SimulatedCluster implements AutoCloseable {
             nodes.add(new SimulatedNode(run, node, leaders, directory, atLeaders, service, outages, clocks::leaseTime));
         }
         leaders.steps(step -> nodes.forEach(node -> node.replicate(step)));
-        Command bootstrap = new Command.FoundCluster(LocalCluster.plan().withFeatureLevel(FeatureLevel.HIGHEST));
+        Command bootstrap = new Command.FoundCluster(LocalCluster.plan().withFeatureLevel(run.featureLevel()));
         await(leaders.submit(0, 1, bootstrap, LocalCluster.deadlineNanos()));
         // The leaders' limits give a segment its newest rules, which ordinary RADIUS commands do not.
         suspendExpiry(false);
@@ -135,7 +135,7 @@ final class SimulatedCluster implements AutoCloseable {
 
     /** The leaders suspend expiry by silence while a node is down or drops reports. */
     void suspendExpiry(boolean isSuspended) {
-        leaders.expiryLimits(limits.at(FeatureLevel.HIGHEST, isSuspended));
+        leaders.expiryLimits(limits.at(run.featureLevel(), isSuspended));
     }
 
     /** Tells the listener of each change to the row of an address. A free address has the row null. */

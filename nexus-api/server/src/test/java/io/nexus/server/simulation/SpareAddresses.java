@@ -61,15 +61,6 @@ final class SpareAddresses {
                 < capacities.get(attribute);
     }
 
-    /** Returns which percentage these addresses are of the pools that have the family of the given address. */
-    int percentOfFamily(String address, Stream<String> used) {
-        String attribute = Answer.attributeOf(address);
-        long count = used.filter(each -> Answer.attributeOf(each).equals(attribute))
-                .distinct()
-                .count();
-        return (int) (100 * count / capacities.get(attribute));
-    }
-
     private static Stream<String> takenSince(Map<String, Long> fromMillis, long millis) {
         return fromMillis.keySet().stream().filter(address -> fromMillis.get(address) >= millis);
     }

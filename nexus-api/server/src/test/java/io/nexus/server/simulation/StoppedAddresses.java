@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts an address as spare one lease time after an ordinary Stop, even if Nexus still calls it suspect. A Stop is <em>ordinary</em>
- * if it ends its connection, and no lease of the address has met a fault. Such Stops thus never justify {@link Exemption#FULL_POOL},
+ * if it ends its connection, and no lease of the address has met a fault. Such Stops thus never justify the reuse of a suspect address,
  * nor an inferred end, of which the history warns.
  */
 final class StoppedAddresses implements Observer {

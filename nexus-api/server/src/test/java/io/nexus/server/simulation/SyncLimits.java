@@ -2,7 +2,6 @@ package io.nexus.server.simulation;
 
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Claim;
-import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.UnitRow;
 import java.util.ArrayList;
@@ -35,7 +34,11 @@ final class SyncLimits implements ApiObserver {
     private final Map<String, Long> createdAgain = new HashMap<>();
 
     private Map<String, UnitRow> backup = Map.of();
-    private long silenceMillis = ExpiryLimits.DEFAULT.silenceMillis();
+
+    /** A silent BNG keeps its claims, unless the operator has set a limit. */
+    private long silenceMillis = Long.MAX_VALUE;
+
+    private long releaseMillis;
     private long repairedMillis;
     private boolean hasEndedWait;
 
@@ -71,6 +74,7 @@ final class SyncLimits implements ApiObserver {
         run.trace().log(null, () -> "the operator releases " + (isOfBng ? bng.name : subscriber));
         if (isOfBng) {
             releasedBngs.put(bng, Long.MAX_VALUE);
+            releaseMillis = run.loop().now();
         } else {
             released.add(subscriber);
         }
@@ -120,6 +124,17 @@ final class SyncLimits implements ApiObserver {
 
     boolean wasReleased(ApiSubscriber subscriber) {
         return released.contains(subscriber);
+    }
+
+    /** True if an operator has released the session's BNG while it was calling, and its minute for a table has not yet passed. */
+    boolean awaitsTableAfterRelease(ApiSession session) {
+        PoolEntry pool = cluster.poolOf(session.address);
+        long waitMillis = 2 * SyncCommand.OUTAGE_MILLIS;
+        return session.requestedMillis > repairedMillis
+                && run.loop().now() - releaseMillis < waitMillis
+                && session.requestedMillis <= releasedBngs.getOrDefault(session.bng, 0L)
+                && progress.longestUnrecognizedMillis(session.bng, pool, releaseMillis - waitMillis)
+                        < SyncCommand.OUTAGE_MILLIS;
     }
 
     /** Returns the limit under which the session may have lost its claim, or null. */

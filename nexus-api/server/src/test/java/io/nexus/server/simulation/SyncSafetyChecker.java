@@ -62,7 +62,7 @@ final class SyncSafetyChecker implements ApiObserver {
                 affected.put(
                         session,
                         finding(Kind.ADDRESS_ON_TWO_LINES, earlier)
-                                .unless(limitOf(earlier))
+                                .unless(limits.awaitsTableAfterRelease(earlier) ? null : limitOf(earlier))
                                 .report(earlier + ", and " + session));
             } else if (isOwn && exposed.containsKey(earlier)) {
                 affected.put(session, exposed.get(earlier));

@@ -6,7 +6,6 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -29,7 +28,7 @@ final class Tally {
     private final Map<Kind, Integer> counts = new EnumMap<>(Kind.class);
     private final Map<Kind, Integer> affectedRuns = new EnumMap<>(Kind.class);
     private final Map<Exemption, Map<Kind, Integer>> excused = new EnumMap<>(Exemption.class);
-    private final IntSummaryStatistics fullPoolUse = new IntSummaryStatistics();
+    private final Map<LoginCounter.Outcome, Integer> outcomes = new HashMap<>();
     private final Set<Enum<?>> scenarios = new HashSet<>();
     private final NavigableMap<Long, RadiusSimulation.Result> failed = new TreeMap<>();
 
@@ -76,7 +75,7 @@ final class Tally {
     private synchronized void add(Setup setup, RadiusSimulation.Result result, Consumer<String> progress) {
         runs++;
         logins += result.logins();
-        result.fullPoolUse().forEach(fullPoolUse::accept);
+        result.outcomes().forEach((outcome, count) -> outcomes.merge(outcome, count, Integer::sum));
         scenarios.addAll(result.scenarios());
         result.counts().forEach((kind, count) -> {
             counts.merge(kind, count, Integer::sum);
@@ -176,15 +175,21 @@ final class Tally {
             text.append(String.format(
                     Locale.ROOT, "%-9s %-27s %s\n", exemption.category, exemption, excused.get(exemption)));
         }
-        if (fullPoolUse.getCount() > 0) {
-            text.append(String.format(
-                    Locale.ROOT,
-                    "At the duplicates of FULL_POOL, sessions used %d to %d %% of the addresses, and %.0f %% on average.\n",
-                    fullPoolUse.getMin(),
-                    fullPoolUse.getMax(),
-                    fullPoolUse.getAverage()));
+        text.append("Duplicates: " + counts.getOrDefault(Kind.ADDRESS_ON_TWO_LINES, 0) + " without an exemption, "
+                + excused.values().stream()
+                        .mapToInt(kinds -> kinds.getOrDefault(Kind.ADDRESS_ON_TWO_LINES, 0))
+                        .sum()
+                + " excused\n");
+        if (!outcomes.isEmpty()) {
+            text.append("Refused logins: " + refusals(true) + " for user names that return, " + refusals(false)
+                    + " for the others\n");
         }
         rateLines().forEach(line -> text.append(line).append('\n'));
         return text.toString();
+    }
+
+    private String refusals(boolean isReturning) {
+        int refused = outcomes.getOrDefault(new LoginCounter.Outcome(isReturning, true), 0);
+        return refused + " of " + (refused + outcomes.getOrDefault(new LoginCounter.Outcome(isReturning, false), 0));
     }
 }

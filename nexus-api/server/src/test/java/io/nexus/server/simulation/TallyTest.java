@@ -71,11 +71,11 @@ class TallyTest {
     @Test
     void ceilings_applyToTheSumOfTheFixedSeedsOnly() {
         ExemptionCeilings ceilings =
-                new ExemptionCeilings(List.of("exemption kind example", "FULL_POOL ADDRESS_ON_TWO_LINES 3"));
+                new ExemptionCeilings(List.of("exemption kind example", "LATE_RELEASE ADDRESS_ON_TWO_LINES 3"));
         Function<Setup, RadiusSimulation.Result> excusesOneDuplicate = setup -> {
             Run run = new Run(setup);
             run.finding(Kind.ADDRESS_ON_TWO_LINES, null, null)
-                    .unless(Exemption.FULL_POOL)
+                    .unless(Exemption.LATE_RELEASE)
                     .report("two lines");
             return result(run.verdict());
         };
@@ -90,7 +90,7 @@ class TallyTest {
 
     private static RadiusSimulation.Result result(Verdict verdict) {
         return new RadiusSimulation.Result(
-                "", verdict.failures, verdict.counts, verdict.excused, verdict.fullPoolUse, Set.of(), 1, 0);
+                "", verdict.failures, verdict.counts, verdict.excused, verdict.logins, Set.of(), 1, 0);
     }
 
     /** Each run finds the violations that are listed for its seed, in that order. */

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class UnconfirmedSessions {
     /** An Accounting-On may be applied this long after its arrival, if its commands are slow or repeated. */
-    private static final int APPLY_MILLIS = 3 * Faults.COMMAND_DELAY_MILLIS_MAX;
+    static final int APPLY_MILLIS = 3 * Faults.COMMAND_DELAY_MILLIS_MAX;
 
     private final Run run;
     private final EventLoop loop;
@@ -82,7 +82,8 @@ final class UnconfirmedSessions {
         return lossMillis.getOrDefault(use.line, 0L) >= Math.max(began, confirmed) ? Exemption.LOST_REPORTS : null;
     }
 
-    private long confirmedMillis(AddressUse use, long atMillis) {
+    /** Returns the time since which all running sessions had reported, as far as the commits up to the given time show. */
+    long confirmedMillis(AddressUse use, long atMillis) {
         Map.Entry<Long, Long> latest =
                 confirmedMillis.getOrDefault(use, new TreeMap<>()).floorEntry(atMillis);
         return latest == null ? 0 : latest.getValue();

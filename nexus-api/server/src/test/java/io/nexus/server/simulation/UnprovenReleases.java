@@ -2,6 +2,7 @@ package io.nexus.server.simulation;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,17 +24,27 @@ final class UnprovenReleases {
         }
     }
 
-    /** Returns the limit under which a release may have ended the session's claim between its last renewal and the given time, or null. */
+    /** True if a release may have ended the session's claim between its last renewal and the given time. */
+    boolean mayHaveHit(ApiSession session, long untilMillis) {
+        return typesThatHit(session, untilMillis).findAny().isPresent();
+    }
+
+    /** Returns the limit under which such a release lets a full pool reuse the address before the session's deadline, or null. */
     @Nullable
     Exemption limitOf(ApiSession session, long untilMillis) {
+        if (typesThatHit(session, untilMillis).anyMatch(type -> type != ApiRequest.Type.RELEASE_OF_BNG)) {
+            return Exemption.LATE_RELEASE;
+        }
+        return session.isPermanent() && mayHaveHit(session, untilMillis) ? Exemption.RELEASED_WITHOUT_DEADLINE : null;
+    }
+
+    private Stream<ApiRequest.Type> typesThatHit(ApiSession session, long untilMillis) {
         return releases.stream()
                 .filter(release -> release.address.equals(session.address)
                         && release.appliedMillis >= session.renewedMillis
                         && release.appliedMillis <= untilMillis
                         && mayPassForReleaseOf(session, release.attempt))
-                .map(release -> Exemption.FULL_POOL)
-                .findFirst()
-                .orElse(null);
+                .map(release -> release.attempt.request().type());
     }
 
     /**

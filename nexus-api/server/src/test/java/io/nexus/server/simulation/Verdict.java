@@ -62,8 +62,7 @@ final class Verdict {
     final Map<Kind, Integer> counts = new EnumMap<>(Kind.class);
     final Map<Excuse, Integer> excused = new HashMap<>();
 
-    /** For each duplicate that {@link Exemption#FULL_POOL} has excused, the percentage of the addresses that sessions really used. */
-    final List<Integer> fullPoolUse = new ArrayList<>();
+    final Map<LoginCounter.Outcome, Integer> logins = new HashMap<>();
 
     private final Population population;
     private final Trace trace;
