@@ -58,6 +58,8 @@ import io.nexus.statemachine.command.StaticCommand;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AllocPolicy;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.storage.RowUpdate;
@@ -216,6 +218,7 @@ final class BatchDispatcher {
                 state.guard.requestedBy(sender.pool(), sender.bng(), caller);
             }
             learning.onCall(sender);
+            sync.gained().onCall(sender.pool(), sender.bng(), sender.synchronizes());
         }
         return outcome;
     }
@@ -254,7 +257,7 @@ final class BatchDispatcher {
         } else if (command instanceof ClaimCommand.ReleaseDeclines release) {
             return releaseHandler.releaseDeclines(release, pools.get(release.instance()));
         } else if (command instanceof SyncCommand.OpenPoolAwaiting open) {
-            return openPool(open.pool(), open.listers());
+            return openPool(open.pool(), open.listers(), open.isAfterLoss());
         } else if (command instanceof SyncCommand call) {
             return sync.apply(commandId, call);
         } else if (command instanceof Command.Expire expire) {
@@ -304,7 +307,7 @@ final class BatchDispatcher {
                     ? Rejections.unknownPool(release.instance())
                     : Accepted.counted(transaction.suspects().release(pool, release.onlyOutside()));
         } else if (command instanceof LearningCommand learn) {
-            return learning.apply(learn, pools.get(learn.instance()));
+            return learn(learn, pools.get(learn.instance()));
         } else if (command instanceof ExpiryCommand expiryCommand) {
             if (command instanceof ExpiryCommand.RelayHeartbeat relay) {
                 learning.onRelay(relay, pools.get(relay.instance()));
@@ -325,10 +328,13 @@ final class BatchDispatcher {
         } else if (command instanceof RestoreCommand restore) {
             return learning.addingOldRows(
                     () -> new RestoreHandler(recovery.restoreProgress(), transaction, reserveHandler, pools)
-                            .apply(restore, this::openPool, old -> sealHandler.sealDeleted(commandId, old)),
+                            .apply(
+                                    restore,
+                                    entry -> openPool(entry, List.of(), false),
+                                    old -> sealHandler.sealDeleted(commandId, old)),
                     instance -> restore instanceof RestoreCommand.RestoreRows rows && rows.instance() == instance);
         } else if (command instanceof Command.OpenPool open) {
-            return openPool(open.pool());
+            return openPool(open.pool(), List.of(), false);
         } else if (command instanceof ShrinkPool shrink) {
             return shrinkHandler.apply(shrink, pools.get(shrink.instance()));
         } else if (command instanceof Command.SealPool seal) {
@@ -347,10 +353,18 @@ final class BatchDispatcher {
 
     private Outcome dispatchSession(long commandId, SessionCommand command) {
         if (command instanceof SessionCommand.Login login) {
+            LoginAttempt attempt = login.attempt();
+            for (CommandScope scope : CommandScope.allOf(login.step())) {
+                onPacket(
+                        pools.get(scope.instance()),
+                        attempt.leaseSeconds(),
+                        attempt.binding().leaseSecondsMin());
+            }
             return logins.login(login, step -> dispatch(commandId, step));
         } else if (command instanceof SessionCommand.RollBackLogin rollback) {
             return logins.rollBack(rollback);
         } else if (command instanceof SessionCommand.Report report) {
+            onPacket(pools.get(report.instance()), report.leaseSeconds(), 0);
             return ReportHandler.apply(reports, commandId, report, pools.get(report.instance()));
         }
         int instance = command instanceof SessionCommand.FindBngs find
@@ -365,11 +379,36 @@ final class BatchDispatcher {
                 : restarts.end((SessionCommand.EndBngSessions) command, pools.get(instance));
     }
 
-    private Outcome openPool(PoolEntry entry) {
-        return openPool(entry, List.of());
+    /** Applies the command, and begins or ends the wait of the requests without a BNG. */
+    private Outcome learn(LearningCommand command, @Nullable PoolState pool) {
+        Outcome outcome = learning.apply(command, pool);
+        if (pool == null || !(outcome instanceof Accepted accepted)) {
+            return outcome;
+        } else if (command instanceof LearningCommand.End) {
+            return sync.gained().end(pool) ? Accepted.CHANGED : outcome;
+        } else if (accepted.changed() && command.requiredFeatureLevel() >= FeatureLevel.LEVEL_6) {
+            sync.gained().awaitOperator(pool);
+        }
+        return outcome;
     }
 
-    private Outcome openPool(PoolEntry entry, List<SyncCommand.Lister> listers) {
+    private void onPacket(@Nullable PoolState pool, long leaseSeconds, long leaseSecondsMin) {
+        if (pool != null) {
+            sync.gained().onPacket(pool, learning.assumedIntervalMillis(leaseSeconds, leaseSecondsMin));
+        }
+    }
+
+    /** A pool that a restore creates learns as a whole, so its addresses need no second wait. */
+    private void onPoolChanged(
+            PoolState pool, @Nullable AddressPlan earlier, List<SyncCommand.Lister> listers, boolean isAfterLoss) {
+        sync.onPoolChanged(pool, earlier, listers);
+        boolean hasOwnLoss = transaction.rules().vouchesAfterLostWrites() && !state.poolsWithLosses.isEmpty();
+        if ((isAfterLoss || hasOwnLoss) && !(earlier == null && pool.entry().returning())) {
+            sync.gained().begin(pool, earlier);
+        }
+    }
+
+    private Outcome openPool(PoolEntry entry, List<SyncCommand.Lister> listers, boolean isAfterLoss) {
         PoolState existing = pools.get(entry.instance());
         boolean contradicts = existing != null
                 && existing.entry().revision() == entry.revision()
@@ -384,7 +423,9 @@ final class BatchDispatcher {
                     state.segment);
         }
         if (existing != null) {
-            return existing.isSealed() ? Rejections.sealed(existing) : updatePool(existing, entry, listers);
+            return existing.isSealed()
+                    ? Rejections.sealed(existing)
+                    : updatePool(existing, entry, listers, isAfterLoss);
         }
         PoolState pool;
         try {
@@ -399,7 +440,7 @@ final class BatchDispatcher {
         recovery.restoreProgress().onPoolOpened(pool);
         new ClockOffsetHandler(state, transaction).onPoolOpened(pool);
         recovery.pauseBlocks(pool, transaction);
-        sync.onPoolChanged(pool, null, listers);
+        onPoolChanged(pool, null, listers, isAfterLoss);
         return Accepted.of(true, entry);
     }
 
@@ -417,7 +458,7 @@ final class BatchDispatcher {
                         Rejections.allocations(pool.allocated()));
     }
 
-    private Outcome updatePool(PoolState pool, PoolEntry next, List<SyncCommand.Lister> listers) {
+    private Outcome updatePool(PoolState pool, PoolEntry next, List<SyncCommand.Lister> listers, boolean isAfterLoss) {
         if (pool.entry().revision() >= next.revision()) {
             return Accepted.of(false, pool.entry());
         }
@@ -436,7 +477,7 @@ final class BatchDispatcher {
         }
         shrinkHandler.clearRemovedRange(pool);
         recovery.pauseBlocks(pool, transaction);
-        sync.onPoolChanged(pool, earlier, listers);
+        onPoolChanged(pool, earlier, listers, isAfterLoss);
         return Accepted.of(true, next);
     }
 

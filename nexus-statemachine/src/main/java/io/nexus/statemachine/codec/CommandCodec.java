@@ -225,7 +225,10 @@ public final class CommandCodec {
                 DedupCodec.read(type, reader);
             case StaticCommandCodec.ADD, StaticCommandCodec.MOVE, StaticCommandCodec.END ->
                 StaticCommandCodec.read(type, reader);
-            case LearningCommandCodec.BEGIN, LearningCommandCodec.END -> LearningCommandCodec.read(type, reader);
+            case LearningCommandCodec.BEGIN,
+                    LearningCommandCodec.BEGIN_6,
+                    LearningCommandCodec.CHECK_LEASE,
+                    LearningCommandCodec.END -> LearningCommandCodec.read(type, reader);
             case ClaimCommandCodec.CALL,
                     ClaimCommandCodec.CALL_5,
                     ClaimCommandCodec.DISCONNECT,
@@ -267,8 +270,12 @@ public final class CommandCodec {
             case IMPORT_ALLOCATION -> new ImportAllocation(readAllocate(reader), reader.bool());
             case RECLAIM -> readReclaim(reader);
             case ListingCodec.TYPE, ListingCodec.STEP_5 -> ListingCodec.read(type, reader);
-            case SyncCodec.CALL, SyncCodec.CALL_5, SyncCodec.OPEN_POOL, SyncCodec.REQUEST_TABLE, SyncCodec.WAIVE ->
-                SyncCodec.read(type, reader);
+            case SyncCodec.CALL,
+                    SyncCodec.CALL_5,
+                    SyncCodec.OPEN_POOL,
+                    SyncCodec.OPEN_POOL_AFTER_LOSS,
+                    SyncCodec.REQUEST_TABLE,
+                    SyncCodec.WAIVE -> SyncCodec.read(type, reader);
             case DRY_RUN -> new DryRun(readAllocate(reader));
             case ReleaseCodec.RELEASE,
                     ReleaseCodec.RELEASE_UNUSED,

@@ -20,6 +20,7 @@ public final class SyncCodec {
     static final int WAIVE = 156;
     static final int CALL_5 = 167;
     static final int OPEN_POOL = 168;
+    static final int OPEN_POOL_AFTER_LOSS = 183;
 
     private SyncCodec() {}
 
@@ -49,7 +50,7 @@ public final class SyncCodec {
                 }
             }
         } else if (command instanceof SyncCommand.OpenPoolAwaiting open) {
-            PoolEntryCodec.write(out.u8(OPEN_POOL), open.pool());
+            PoolEntryCodec.write(out.u8(open.isAfterLoss() ? OPEN_POOL_AFTER_LOSS : OPEN_POOL), open.pool());
             ListCodec.write(out, open.listers(), SyncCodec::writeLister);
         } else if (command instanceof SyncCommand.RequestTable request) {
             out.u8(REQUEST_TABLE).string(request.gateway()).u64(request.tenant());
@@ -70,8 +71,11 @@ public final class SyncCodec {
                         ListCodec.read(in, 1, ByteReader::vint31),
                         in.bool() ? readPage(in, type) : null,
                         type == CALL ? FeatureLevel.LEVEL_4 : FeatureLevel.LEVEL_5);
-            case OPEN_POOL ->
-                new SyncCommand.OpenPoolAwaiting(PoolEntryCodec.read(in), ListCodec.read(in, 1, SyncCodec::readLister));
+            case OPEN_POOL, OPEN_POOL_AFTER_LOSS ->
+                new SyncCommand.OpenPoolAwaiting(
+                        PoolEntryCodec.read(in),
+                        ListCodec.read(in, 1, SyncCodec::readLister),
+                        type == OPEN_POOL_AFTER_LOSS);
             case REQUEST_TABLE -> new SyncCommand.RequestTable(in.string(), in.u64());
             default -> new SyncCommand.Waive(in.vint31(), in.string());
         };

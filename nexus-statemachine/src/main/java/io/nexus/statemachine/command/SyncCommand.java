@@ -112,8 +112,10 @@ public sealed interface SyncCommand extends Command.Extension
     /**
      * Like {@link Command.OpenPool}, if BNGs have listed unplaced sessions in the pool's range. The segment knows only the BNGs
      * that call it, and a BNG does not call a segment before that has one of its pools.
+     *
+     * @param isAfterLoss some pool of the cluster still distrusts its rows, which a segment cannot see for itself; needs feature level 6
      */
-    record OpenPoolAwaiting(PoolEntry pool, List<Lister> listers) implements SyncCommand {
+    record OpenPoolAwaiting(PoolEntry pool, List<Lister> listers, boolean isAfterLoss) implements SyncCommand {
         /** This many fit into one log entry. */
         public static final int LISTERS_MAX = 512;
 
@@ -121,9 +123,13 @@ public sealed interface SyncCommand extends Command.Extension
             listers = List.copyOf(listers);
         }
 
+        public OpenPoolAwaiting(PoolEntry pool, List<Lister> listers) {
+            this(pool, listers, false);
+        }
+
         @Override
         public int requiredFeatureLevel() {
-            return FeatureLevel.LEVEL_5;
+            return isAfterLoss ? FeatureLevel.LEVEL_6 : FeatureLevel.LEVEL_5;
         }
     }
 

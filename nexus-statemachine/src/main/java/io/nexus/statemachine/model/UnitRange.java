@@ -1,5 +1,8 @@
 package io.nexus.statemachine.model;
 
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /** An inclusive range of a pool's units, within 0 to 2^32-1. */
 public record UnitRange(long first, long last) {
     public UnitRange {
@@ -19,5 +22,15 @@ public record UnitRange(long first, long last) {
 
     public long count() {
         return last - first + 1;
+    }
+
+    /** Returns the first of the ranges that contains the unit, or null. */
+    public static @Nullable UnitRange containing(List<UnitRange> ranges, long unit) {
+        for (UnitRange range : ranges) {
+            if (range.contains(unit)) {
+                return range;
+            }
+        }
+        return null;
     }
 }

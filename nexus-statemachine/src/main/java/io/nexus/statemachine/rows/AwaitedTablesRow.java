@@ -9,20 +9,35 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Value of an AWAITED_TABLES row: the addresses that a pool has gained while BNGs listed unplaced sessions among them. Nobody
- * gets them until those BNGs' tables have arrived. The row exists only for that time, and needs feature level 5.
+ * Value of an AWAITED_TABLES row: the addresses of a pool that may be in use although they have no lease. The pool has gained them while
+ * BNGs listed unplaced sessions among them, or lost writes may have allocated them. The row exists only while some address waits, and
+ * needs feature level 5.
  *
  * <pre>
  * | version | units | count | for each BNG: gateway id, tenant: u64, since, listed |       numbers are vints
+ * version 2 appends | has a report wait: bool | [since, RADIUS until, API until] | unconfirmed |, and needs feature level 6
  * A list of ranges is its size, and then the first and last unit of each.
  * </pre>
  *
- * @param units the units that wait, ascending
+ * @param units the units that no new session gets, ascending; empty once neither {@code bngs} nor {@code reports} is awaited
+ * @param reports null unless the pool has gained the units after lost writes
+ * @param unconfirmed the units that the pool chooses for no request without a BNG until an operator resumes it, ascending
  */
-public record AwaitedTablesRow(List<UnitRange> units, List<Awaited> bngs) {
+public record AwaitedTablesRow(
+        List<UnitRange> units, List<Awaited> bngs, @Nullable ReportWait reports, List<UnitRange> unconfirmed) {
     public static final AwaitedTablesRow NONE = new AwaitedTablesRow(List.of(), List.of());
 
     private static final int VERSION = 1;
+    private static final int VERSION_AFTER_LOSS = 2;
+
+    /**
+     * The wait for the reports of all BNGs, including those that the pool does not know.
+     *
+     * @param sinceMillis when the pool last gained addresses
+     * @param radiusUntilMillis when unknown RADIUS sessions will have reported; 0 until the first RADIUS packet
+     * @param apiUntilMillis when the BNGs on the API will have reclaimed their addresses; 0 while the pool knows of no such BNG
+     */
+    public record ReportWait(long sinceMillis, long radiusUntilMillis, long apiUntilMillis) {}
 
     /**
      * A BNG whose table has to be read after this time.
@@ -36,30 +51,34 @@ public record AwaitedTablesRow(List<UnitRange> units, List<Awaited> bngs) {
     }
 
     public AwaitedTablesRow {
-        units = List.copyOf(units);
+        units = bngs.isEmpty() && reports == null ? List.of() : List.copyOf(units);
         bngs = List.copyOf(bngs);
+        unconfirmed = List.copyOf(unconfirmed);
     }
 
-    /** Returns the waiting range that contains the unit, or null. */
-    public @Nullable UnitRange rangeOf(long unit) {
-        for (UnitRange range : units) {
-            if (range.contains(unit)) {
-                return range;
-            }
-        }
-        return null;
+    public AwaitedTablesRow(List<UnitRange> units, List<Awaited> bngs) {
+        this(units, bngs, null, List.of());
     }
 
+    /** True if no new session gets the unit. */
     public boolean covers(long unit) {
-        return rangeOf(unit) != null;
+        return UnitRange.containing(units, unit) != null;
     }
 
     public byte[] encode() {
-        ByteWriter out = new ByteWriter().u8(VERSION);
+        boolean isAfterLoss = reports != null || !unconfirmed.isEmpty();
+        ByteWriter out = new ByteWriter().u8(isAfterLoss ? VERSION_AFTER_LOSS : VERSION);
         write(out, units);
         out.vint(bngs.size());
         bngs.forEach(each ->
                 write(out.string(each.bng.gateway()).u64(each.bng.tenant()).vint(each.sinceMillis), each.listed));
+        if (isAfterLoss) {
+            out.bool(reports != null);
+            if (reports != null) {
+                out.vint(reports.sinceMillis).vint(reports.radiusUntilMillis).vint(reports.apiUntilMillis);
+            }
+            write(out, unconfirmed);
+        }
         return out.toByteArray();
     }
 
@@ -71,7 +90,8 @@ public record AwaitedTablesRow(List<UnitRange> units, List<Awaited> bngs) {
     /** Throws {@link io.nexus.statemachine.codec.MalformedBytesException} or IllegalArgumentException if the value is invalid. */
     public static AwaitedTablesRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
-        if (in.u8() != VERSION) {
+        int version = in.u8();
+        if (version != VERSION && version != VERSION_AFTER_LOSS) {
             throw in.malformed("awaited tables row has an unknown version");
         }
         List<UnitRange> units = readRanges(in);
@@ -80,8 +100,11 @@ public record AwaitedTablesRow(List<UnitRange> units, List<Awaited> bngs) {
             bngs.add(new Awaited(
                     new SyncRow.Key(in.string(Attachment.GATEWAY_BYTES_MAX), in.u64()), in.vint(), readRanges(in)));
         }
+        boolean isAfterLoss = version == VERSION_AFTER_LOSS;
+        ReportWait reports = isAfterLoss && in.bool() ? new ReportWait(in.vint(), in.vint(), in.vint()) : null;
+        List<UnitRange> unconfirmed = isAfterLoss ? readRanges(in) : List.of();
         in.end();
-        return new AwaitedTablesRow(units, bngs);
+        return new AwaitedTablesRow(units, bngs, reports, unconfirmed);
     }
 
     private static List<UnitRange> readRanges(ByteReader in) {

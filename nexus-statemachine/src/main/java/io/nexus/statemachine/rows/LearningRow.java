@@ -5,6 +5,7 @@ import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.codec.LeaseUsageCodec;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.LossCause;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,8 +17,11 @@ import java.util.List;
  * @param bngs the BNGs with sessions in the pool, newcomers, and those that synchronize; empty after LEARNING
  */
 public record LearningRow(Loss loss, Phase phase, long untilMillis, List<BngProgress> bngs) {
-    /** The pool follows this many BNGs. If it has more, these stand for the rest. */
+    /** The most BNGs that synchronize in one scope, or are opted in at one pool. Below feature level 6, the row follows no more. */
     public static final int BNGS_MAX = 1_024;
+
+    /** The most BNGs that the row follows. A pool that reaches the limit may have missed one, so it does not resume by itself. */
+    public static final int FOLLOWED_MAX = 4_096;
 
     /** While WATCHING, this entry dates the first call or request of any BNG. No BNG has its empty id. */
     public static final Bng FIRST_CALLER = Bng.ofApi("");
@@ -26,6 +30,9 @@ public record LearningRow(Loss loss, Phase phase, long untilMillis, List<BngProg
 
     /** Also stores {@link Loss#leasesEndMillis}. Needs feature level 5. */
     private static final int VERSION_WITH_LEASES_END = 2;
+
+    /** Also stores {@link Loss#cause}. Needs feature level 6. */
+    private static final int VERSION_WITH_CAUSE = 3;
 
     /** The phases, in the order in which a pool passes them. The order is part of the durable format. */
     public enum Phase {
@@ -57,7 +64,8 @@ public record LearningRow(Loss loss, Phase phase, long untilMillis, List<BngProg
             long waitMillis,
             int earlier,
             long beganMillis,
-            long leasesEndMillis) {
+            long leasesEndMillis,
+            LossCause cause) {
 
         /** Returns this loss with lost leases that last at least until the given time. */
         public Loss withLeasesUntil(long millis) {
@@ -69,7 +77,8 @@ public record LearningRow(Loss loss, Phase phase, long untilMillis, List<BngProg
                     waitMillis,
                     earlier,
                     beganMillis,
-                    Math.max(leasesEndMillis, millis));
+                    Math.max(leasesEndMillis, millis),
+                    cause);
         }
     }
 
@@ -142,20 +151,30 @@ public record LearningRow(Loss loss, Phase phase, long untilMillis, List<BngProg
         return end;
     }
 
+    /** True if the pool may have BNGs that the row has no room for. */
+    public boolean isFull() {
+        return bngs.size() >= FOLLOWED_MAX;
+    }
+
     /** Returns the number of losses whose choices the pool avoids. */
     public int avoidedLosses() {
         return phase == Phase.OVER ? 0 : loss.earlier + 1;
     }
 
     public byte[] encode() {
+        int withoutCause = loss.leasesEndMillis == 0 ? VERSION : VERSION_WITH_LEASES_END;
+        int version = loss.cause == LossCause.UNSTATED ? withoutCause : VERSION_WITH_CAUSE;
         ByteWriter out = new ByteWriter()
-                .u8(loss.leasesEndMillis == 0 ? VERSION : VERSION_WITH_LEASES_END)
+                .u8(version)
                 .u64(loss.id)
                 .vint31(loss.incarnation)
                 .vint(loss.seq);
         out.vint(loss.endedMillis).vint(loss.waitMillis).vint31(loss.earlier).vint(loss.beganMillis);
-        if (loss.leasesEndMillis != 0) {
+        if (version >= VERSION_WITH_LEASES_END) {
             out.vint(loss.leasesEndMillis);
+        }
+        if (version >= VERSION_WITH_CAUSE) {
+            out.vint(loss.cause.ordinal());
         }
         out.vint(phase.ordinal()).vint(untilMillis).vint(bngs.size());
         for (BngProgress each : bngs) {
@@ -169,20 +188,28 @@ public record LearningRow(Loss loss, Phase phase, long untilMillis, List<BngProg
     public static LearningRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();
-        if (version != VERSION && version != VERSION_WITH_LEASES_END) {
+        if (version < VERSION || version > VERSION_WITH_CAUSE) {
             throw in.malformed("learning row has unknown version " + version);
         }
-        Loss loss = new Loss(in.u64(), in.vint31(), in.vint(), in.vint(), in.vint(), in.vint31(), in.vint(), 0);
-        if (version == VERSION_WITH_LEASES_END) {
-            loss = loss.withLeasesUntil(in.vint());
-            if (loss.leasesEndMillis == 0) {
-                throw in.malformed("learning row of version 2 has no end of the lost leases");
-            }
+        Loss loss = new Loss(
+                in.u64(),
+                in.vint31(),
+                in.vint(),
+                in.vint(),
+                in.vint(),
+                in.vint31(),
+                in.vint(),
+                version >= VERSION_WITH_LEASES_END ? in.vint() : 0,
+                version >= VERSION_WITH_CAUSE
+                        ? LossCause.values()[in.vint(LossCause.values().length - 1)]
+                        : LossCause.UNSTATED);
+        if (version == VERSION_WITH_LEASES_END && loss.leasesEndMillis == 0) {
+            throw in.malformed("learning row of version 2 has no end of the lost leases");
         }
         Phase phase = Phase.values()[in.vint(Phase.values().length - 1)];
         long untilMillis = in.vint();
         List<BngProgress> bngs = new ArrayList<>();
-        for (int left = in.vint(BNGS_MAX); left > 0; left--) {
+        for (int left = in.vint(FOLLOWED_MAX); left > 0; left--) {
             bngs.add(new BngProgress(LeaseUsageCodec.readBng(in), in.vint(), in.vint(), in.vint()));
         }
         in.end();

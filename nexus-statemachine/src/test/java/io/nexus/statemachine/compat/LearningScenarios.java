@@ -14,9 +14,11 @@ import io.nexus.statemachine.command.Envelope;
 import io.nexus.statemachine.command.ImportAllocation;
 import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Reclaim;
+import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.LossCause;
 import io.nexus.statemachine.model.PoolEntry;
 import java.util.List;
 import java.util.function.Function;
@@ -30,6 +32,7 @@ final class LearningScenarios {
 
     static Stream<CommandLog> logs() {
         return Stream.of(
+                        Scenario.logs("vouch-after-loss", LearningScenarios::vouchAfterLoss),
                         Scenario.logs("watch-without-radius", LearningScenarios::watchWithoutRadius),
                         Scenario.logs("learn-from-few-reports", LearningScenarios::learnFromFewReports),
                         Scenario.logs("learn-shorter-interval", LearningScenarios::learnShorterInterval),
@@ -45,6 +48,35 @@ final class LearningScenarios {
 
     private static void beginLearning(Scenario s) {
         s.script().accept(new LearningCommand.Begin(POOL, 1, 0, 0, 0));
+    }
+
+    /** A pool gains addresses after a loss, which an operator has reported or a Class attribute has proved. */
+    private static void vouchAfterLoss(Scenario s) {
+        s.script().accept(new LearningCommand.Begin(POOL, 1, 0, 0, 0, LossCause.OPERATOR));
+        RadiusSession session = s.session(MAC);
+        session.allocate();
+        s.pause(10);
+        s.script()
+                .accept(new LearningCommand.CheckLease(
+                        POOL,
+                        2,
+                        s.oneOf(List.of(99, 0)),
+                        s.oneOf(List.of(1, 2)),
+                        s.script().nowMillis()));
+        session.pool = POOL + 1;
+        s.script()
+                .accept(new SyncCommand.OpenPoolAwaiting(
+                        new PoolEntry(PoolSpecs.pool("q", "10.0.0.0/24"), session.pool, SegmentWorkload.SEGMENT),
+                        List.of(),
+                        true));
+        session.logIn();
+        for (int minute = 0; minute < 4; minute++) {
+            s.pause(60);
+            session.update();
+        }
+        s.maybe(() -> s.script().accept(new LearningCommand.End(POOL + 1, false)));
+        session.holder = Identity.of("billed");
+        session.allocate();
     }
 
     /** The pool waits an hour for a RADIUS packet, or a day if it has rows. */

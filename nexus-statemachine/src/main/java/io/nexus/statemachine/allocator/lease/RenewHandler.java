@@ -4,6 +4,7 @@ import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.CommandDeduplicator;
 import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.allocator.state.Rejections;
+import io.nexus.statemachine.allocator.state.RestoredPermanentLeases;
 import io.nexus.statemachine.allocator.state.UnitState;
 import io.nexus.statemachine.command.Command.Confirm;
 import io.nexus.statemachine.command.Command.Renew;
@@ -168,6 +169,10 @@ public final class RenewHandler {
             return isOffer
                     ? grants().offer(lease, terms, at, Claim.macOf(mac))
                     : grants().allocate(lease, terms, at, Claim.macOf(mac));
+        } else if (transaction.call().tracksClaims()
+                && transaction.rules().vouchesAfterLostWrites()
+                && RestoredPermanentLeases.isUsedByOtherLine(transaction, lease)) {
+            return Rejections.reportedByOtherLine(lease.pool(), lease.unit());
         } else if (!isOffer && lease.row().stage().isOffer() && concernsClaims(lease, at)) {
             return grants().confirm(lease, terms, at);
         } else if (!isOffer) {

@@ -1,5 +1,6 @@
 package io.nexus.statemachine.allocator.lease;
 
+import io.nexus.statemachine.allocator.state.ApiCall;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
@@ -15,9 +16,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param ttlMillis the lease time; 0 if and only if the type is PERMANENT
  * @param isByDefault the type is PERMANENT only because neither the request nor the pool gives a lease time
+ * @param isInherited a renewal repeats the previous lease time, because neither the request nor the pool gives one
  */
-public record RequestedLease(AllocType type, long ttlMillis, boolean isByDefault) {
+public record RequestedLease(AllocType type, long ttlMillis, boolean isByDefault, boolean isInherited) {
     private static final long MILLIS_PER_SECOND = 1_000;
+
+    /** A pool that has lost writes waits for three quarters of a BNG's lease time, and a RADIUS lease without a ttl lasts a day. */
+    private static final long TAKEN_OVER_MILLIS_MAX = 3_600_000;
+
+    public RequestedLease(AllocType type, long ttlMillis, boolean isByDefault) {
+        this(type, ttlMillis, isByDefault, false);
+    }
 
     /**
      * Returns the error in a request's lease time, or null if it is valid. A request without a type gets a lease if the
@@ -64,7 +73,7 @@ public record RequestedLease(AllocType type, long ttlMillis, boolean isByDefault
         if (row.type() == AllocType.PERMANENT || ttlSeconds > 0 || poolTtlSeconds > 0) {
             return of(row.type(), ttlSeconds, poolTtlSeconds);
         }
-        return row.stage().isOffer() ? of(null, 0, 0) : new RequestedLease(row.type(), row.leaseMillis(), false);
+        return row.stage().isOffer() ? of(null, 0, 0) : new RequestedLease(row.type(), row.leaseMillis(), false, true);
     }
 
     /** Returns the deadline of a lease that starts or is extended now, capped at Long.MAX_VALUE; 0 means never. */
@@ -91,7 +100,8 @@ public record RequestedLease(AllocType type, long ttlMillis, boolean isByDefault
      *   <li>A request for less than the remaining time still counts as a renewal, because it shows that the address is
      *       in use.
      *   <li>A request without a lease time that names a BNG extends the lease by its previous lease time, because a BNG
-     *       renews again after half of the remaining time.
+     *       renews again after half of the remaining time. A BNG that takes over a RADIUS lease gets at most an hour, and the
+     *       RADIUS session keeps its own deadline.
      *   <li>A request with neither, such as repeated provisioning, does not extend the lease.
      * </ul>
      *
@@ -108,12 +118,17 @@ public record RequestedLease(AllocType type, long ttlMillis, boolean isByDefault
         AllocType strongest = !keepsLeaseTime && type.code() > row.type().code() ? type : row.type();
         boolean isPermanent = strongest == AllocType.PERMANENT;
         boolean isUsed = !keepsLeaseTime || !attachment.gateway().isEmpty();
+        long askedMillis = keepsLeaseTime ? row.leaseMillis() : ttlMillis;
+        boolean isShortened = (keepsLeaseTime || isInherited)
+                && askedMillis > TAKEN_OVER_MILLIS_MAX
+                && isTakenOverFromRadius(row, transaction);
         long extended = isUsed
-                ? saturatedAdd(clockMillis, keepsLeaseTime ? row.leaseMillis() : ttlMillis)
+                ? saturatedAdd(clockMillis, isShortened ? TAKEN_OVER_MILLIS_MAX : askedMillis)
                 : row.expiresAtMillis();
         boolean leavesBng = row.isSynchronized()
                 && !newAttachment.gateway().equals(row.attachment().gateway());
-        long deadline = isPermanent ? 0 : leavesBng ? extended : Math.max(row.expiresAtMillis(), extended);
+        long deadline =
+                isPermanent ? 0 : leavesBng || isShortened ? extended : Math.max(row.expiresAtMillis(), extended);
         boolean isRenewed = isPermanent ? row.expiresAtMillis() != 0 : isUsed;
         long renewed = isRenewed ? clockMillis : row.renewedAtMillis();
         if (strongest == row.type()
@@ -140,5 +155,13 @@ public record RequestedLease(AllocType type, long ttlMillis, boolean isByDefault
                                 ? new LeaseUsage(null, row.usage().sessions()).withClaims(row.claims())
                                 : row.usage())
                 .build();
+    }
+
+    private static boolean isTakenOverFromRadius(AllocationRow row, BatchTransaction transaction) {
+        ApiCall.Sender sender = transaction.call().sender();
+        return sender != null
+                && !sender.synchronizes()
+                && row.usage().binding() != null
+                && transaction.rules().vouchesAfterLostWrites();
     }
 }

@@ -20,6 +20,7 @@ import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.LossCause;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.Doubt;
 import io.nexus.statemachine.rows.LearningRow;
@@ -85,23 +86,12 @@ public final class LearningHandler {
         }
         LearningRow before = pool.lostWrites().row();
         if (command instanceof LearningCommand.Begin begin) {
-            if (before.loss().endedMillis() == 0 || before.loss().id() != begin.loss()) {
-                transaction
-                        .notes()
-                        .doubt(pool, Doubt.Kind.LOST_WRITES, Math.min(now, begin.lostSinceMillis()), Doubt.OPEN);
-                begin(
-                        pool,
-                        begin.loss(),
-                        begin.waitMillis(),
-                        Math.max(begin.earlierLosses(), before.avoidedLosses()),
-                        Math.min(now, begin.lostSinceMillis()));
-            } else if (isListening(pool) && begin.waitMillis() > before.loss().waitMillis()) {
-                begin(
-                        pool,
-                        begin.loss(),
-                        begin.waitMillis(),
-                        before.loss().earlier(),
-                        before.loss().beganMillis());
+            begin(pool, begin);
+        } else if (command instanceof LearningCommand.CheckLease lease) {
+            ForgottenLeases forgotten = new ForgottenLeases(transaction);
+            if (state.recovery.rejectionForPool(pool.instance()) == null && forgotten.isForgotten(pool, lease)) {
+                long lostSince = forgotten.lostSinceMillis(lease.grantedMillis());
+                begin(pool, new LearningCommand.Begin(pool.instance(), now, 0, 0, lostSince, LossCause.CLASS));
             }
         } else {
             Outcome.Rejected incomplete = state.recovery.rejectionForPool(pool.instance());
@@ -116,7 +106,26 @@ public final class LearningHandler {
         return before.equals(pool.lostWrites().row()) ? Outcome.Accepted.UNCHANGED : Outcome.Accepted.CHANGED;
     }
 
-    private void begin(PoolState pool, long id, long waitMillis, int earlier, long beganMillis) {
+    private void begin(PoolState pool, LearningCommand.Begin command) {
+        LearningRow before = pool.lostWrites().row();
+        Loss known = before.loss();
+        // A token has no date, so clients may go on showing the tokens of a loss that the pool knows of.
+        if (command.cause() == LossCause.TOKEN
+                && pool.lostWrites().hasOccurred()
+                && now - known.endedMillis() < transaction.guard().silenceMillis()) {
+            return;
+        }
+        if (known.endedMillis() == 0 || known.id() != command.loss()) {
+            long lostSince = Math.min(now, command.lostSinceMillis());
+            transaction.notes().doubt(pool, Doubt.Kind.LOST_WRITES, lostSince, Doubt.OPEN);
+            int earlier = Math.max(command.earlierLosses(), before.avoidedLosses());
+            begin(pool, command.loss(), command.waitMillis(), earlier, lostSince, command.cause());
+        } else if (isListening(pool) && command.waitMillis() > known.waitMillis()) {
+            begin(pool, known.id(), command.waitMillis(), known.earlier(), known.beganMillis(), known.cause());
+        }
+    }
+
+    private void begin(PoolState pool, long id, long waitMillis, int earlier, long beganMillis, LossCause cause) {
         // A BNG that the pool has stopped awaiting is not listed again, so the wait for its lost leases has to carry
         // over.
         long leasesEndMillis =
@@ -129,7 +138,8 @@ public final class LearningHandler {
                 waitMillis,
                 earlier,
                 beganMillis,
-                leasesEndMillis);
+                leasesEndMillis,
+                cause);
         state.poolsWithLosses.add(pool.instance());
         // A backup of feature level 0 has no sessions, so any of its leases may be one of RADIUS.
         long watchMillis = pool.allocated() + pool.holds().count() > 0 ? DAY_MILLIS : HOUR_MILLIS;
@@ -160,7 +170,7 @@ public final class LearningHandler {
         Outcome outcome = step.get();
         for (PoolState pool : incomplete) {
             Loss loss = pool.lostWrites().row().loss();
-            begin(pool, loss.id(), loss.waitMillis(), loss.earlier(), loss.beganMillis());
+            begin(pool, loss.id(), loss.waitMillis(), loss.earlier(), loss.beganMillis(), loss.cause());
         }
         return outcome;
     }
@@ -220,6 +230,7 @@ public final class LearningHandler {
         }
         LearningRow row = pool.lostWrites().row();
         boolean isDue = row.untilMillis() <= now
+                && !row.isFull()
                 && !transaction.tables().areAwaitedAfterLoss(pool)
                 && (row.phase() == Phase.WATCHING
                         || all(row.decidingBngs(now), each -> periods().isComplete(each, now)));
@@ -282,7 +293,7 @@ public final class LearningHandler {
         List<BngProgress> bngs = new ArrayList<>(pool.lostWrites().row().bngs());
         bngs.removeIf(each -> each.bng().equals(bng)
                 && !(each.awaitsTable() && (each.isDone() || now - each.firstMillis() < BngRow.PRECISION_MILLIS)));
-        if (!any(bngs, each -> each.bng().equals(bng)) && bngs.size() < LearningRow.BNGS_MAX) {
+        if (!any(bngs, each -> each.bng().equals(bng)) && bngs.size() < bngsMax()) {
             bngs.add(new BngProgress(bng, 0, now, 0));
             bngs.sort(Comparator.comparing(BngProgress::bng));
             setBngs(pool, bngs);
@@ -346,7 +357,7 @@ public final class LearningHandler {
             }
         }
         for (Bng bng : filter(pool.bngs().all(), isMeant)) {
-            if (bngs.size() < LearningRow.BNGS_MAX
+            if (bngs.size() < bngsMax()
                     && (bngs.putIfAbsent(bng, new BngProgress(bng, 0, 0, now)) == null
                             || !pool.bngs().hasReports(bng))) { // it has only logins
                 ownWait = Math.max(
@@ -391,10 +402,7 @@ public final class LearningHandler {
         boolean awaitsNoReports = row.untilMillis() == shortestWaitEnd(row)
                 || (row.loss().leasesEndMillis() != 0 && hasRoomForNewcomer(pool));
         boolean isFirst = isWatching || (hasNoOwnBng(pool) && awaitsNoReports);
-        long interval = Math.min(
-                intervalForLease(leaseSeconds),
-                Math.max(intervalForLease(leaseSecondsMin), transaction.rules().assumedIntervalMillisMax()));
-        long heardAtMillis = now + SessionLiveness.evidenceMillis(interval);
+        long heardAtMillis = now + SessionLiveness.evidenceMillis(assumedIntervalMillis(leaseSeconds, leaseSecondsMin));
         if (isFirst) {
             learn(pool, Math.max((isWatching ? earliestEnd(row) : row.untilMillis()) + 1, heardAtMillis), awaited(row));
         }
@@ -404,13 +412,18 @@ public final class LearningHandler {
     }
 
     /**
-     * Newcomers take at most half of the row, which leaves room for the BNGs with sessions. During a wait for lost leases, the first
-     * one may take any free place, because its entry records that its packet has prolonged the wait.
+     * Below feature level 6, newcomers take at most half of the row, which leaves room for the BNGs with sessions. During a wait for
+     * lost leases, the first one may take any free place, because its entry records that its packet has prolonged the wait.
      */
-    private static boolean hasRoomForNewcomer(PoolState pool) {
+    private boolean hasRoomForNewcomer(PoolState pool) {
         LearningRow row = pool.lostWrites().row();
-        boolean isFirst = row.loss().leasesEndMillis() != 0 && hasNoOwnBng(pool);
-        return row.bngs().size() < (isFirst ? LearningRow.BNGS_MAX : LearningRow.BNGS_MAX / 2);
+        boolean takesAnyPlace = transaction.rules().vouchesAfterLostWrites()
+                || (row.loss().leasesEndMillis() != 0 && hasNoOwnBng(pool));
+        return row.bngs().size() < (takesAnyPlace ? bngsMax() : LearningRow.BNGS_MAX / 2);
+    }
+
+    private int bngsMax() {
+        return transaction.rules().vouchesAfterLostWrites() ? LearningRow.FOLLOWED_MAX : LearningRow.BNGS_MAX;
     }
 
     private void noteNewcomer(PoolState pool, Bng bng, long heardAtMillis) {
@@ -533,7 +546,7 @@ public final class LearningHandler {
             }
         }
         for (Bng bng : pool.bngs().all()) {
-            if (!bngs.containsKey(bng) && bngs.size() < LearningRow.BNGS_MAX) {
+            if (!bngs.containsKey(bng) && bngs.size() < bngsMax()) {
                 long interval = intervalOf(pool, bng);
                 if (bng.isOnApi()
                         && (!pool.bngs().hasReports(bng) || pool.bngs().claims().synchronizes(bng.name()))) {
@@ -605,6 +618,13 @@ public final class LearningHandler {
 
     private List<PoolState> pools() {
         return state.poolsWithLosses.stream().map(state.pools::get).toList();
+    }
+
+    /** Returns the accounting interval of a session that the pool does not know; see {@link #onPacket} for the parameters. */
+    public long assumedIntervalMillis(long leaseSeconds, long leaseSecondsMin) {
+        return Math.min(
+                intervalForLease(leaseSeconds),
+                Math.max(intervalForLease(leaseSecondsMin), transaction.rules().assumedIntervalMillisMax()));
     }
 
     private static long intervalForLease(long leaseSeconds) {

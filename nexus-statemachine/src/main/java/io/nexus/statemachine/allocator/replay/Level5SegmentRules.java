@@ -8,4 +8,9 @@ class Level5SegmentRules extends SegmentRules {
     public boolean withholdsWithoutProof() {
         return false;
     }
+
+    @Override
+    public boolean vouchesAfterLostWrites() {
+        return false;
+    }
 }

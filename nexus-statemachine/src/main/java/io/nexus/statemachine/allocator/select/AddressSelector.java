@@ -51,8 +51,8 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain BlockSelector its BNG's blocks} before rule 5. It falls back to the other rules, so blocks refuse nobody.
  *
  * <p>A pool that has {@linkplain LostWrites lost writes} reverses the order within rules 6 and 7. While it learns, it grants
- * only a verified unit, or one that a report or a caller other than a BNG names as in use. Units that the pool has gained while
- * a BNG may use them {@linkplain PoolState#awaitedTables wait for that BNG's table}.
+ * only a verified unit, or one that a report or a caller other than a BNG names as in use. Further units wait
+ * until {@linkplain UnvouchedAddresses somebody vouches for them}.
  *
  * <p>A unit in a {@linkplain WidePrefixIndex wide prefix} of a session is in use, so no rule selects it. Rules 5 to 9
  * also skip the <em>shared range</em>, whose addresses another allocator hands out, and the addresses that are available only on request.
@@ -69,6 +69,7 @@ public final class AddressSelector {
     private final SuspectSelector suspects;
 
     private final BlockSelector blockSelector;
+    private final UnvouchedAddresses unvouched;
     private final boolean isForReports;
 
     /** @param isForReports the requested units are in use already, so no wide prefix, drain or limit for one subscriber refuses them */
@@ -76,6 +77,7 @@ public final class AddressSelector {
         this.transaction = transaction;
         this.suspects = suspects;
         this.blockSelector = new BlockSelector(transaction, suspects);
+        this.unvouched = new UnvouchedAddresses(transaction, suspects);
         this.isForReports = isForReports;
     }
 
@@ -134,10 +136,8 @@ public final class AddressSelector {
                             ? Rejections.awaitsProof(pool, selected.unit)
                             : Rejections.mayBeInUse(pool, selected.unit));
         }
-        boolean isOwn = selected.prospect == Prospect.HELD_ALREADY || selected.prospect == Prospect.RETURNED;
-        return pool.awaitedTables().covers(selected.unit) && !isOwn && !request.isImport
-                ? notSelected(Rejections.awaitsTables(pool))
-                : selection;
+        Rejected unvouchedFor = unvouched.rejection(pool, request, selected);
+        return unvouchedFor == null ? selection : notSelected(unvouchedFor);
     }
 
     /**
@@ -320,7 +320,7 @@ public final class AddressSelector {
         boolean waitsInBlock =
                 previous == null && waiting != UnitBitmap.NONE && pool.blocks().isBoundTo(waiting, request.gateway);
         Selected inBlock = waitsInBlock ? null : blockSelector.select(pool, request, previous);
-        if (inBlock != null && !pool.awaitedTables().covers(inBlock.unit)) {
+        if (inBlock != null && !unvouched.isClosed(pool, request, inBlock.unit)) {
             return inBlock;
         }
         if (previous != null) {
@@ -329,8 +329,8 @@ public final class AddressSelector {
         if (waiting != UnitBitmap.NONE) {
             return new Selected(Prospect.RETURNED, waiting);
         }
-        long next = pool.nextFree(request.seed);
-        if (next != UnitBitmap.NONE && !pool.awaitedTables().covers(next)) {
+        long next = pool.nextFree(request.seed, unvouched.closedTo(pool, request));
+        if (next != UnitBitmap.NONE && !unvouched.isClosed(pool, request, next)) {
             return new Selected(Prospect.NEXT_FREE, next);
         }
         long yieldingUnit = pool.lostWrites().isAvoiding()
@@ -350,7 +350,7 @@ public final class AddressSelector {
             return new Selected(Prospect.YIELDED, expiredUnit);
         }
         if (next != UnitBitmap.NONE) { // a short wait is better than an address that may be in use
-            return notSelected(Rejections.awaitsTables(pool));
+            return notSelected(UnvouchedAddresses.refusal(pool, next));
         }
         long surplus = transaction.statics().surplus(pool);
         if (surplus != UnitBitmap.NONE) {

@@ -9,6 +9,15 @@ import io.nexus.statemachine.rows.AllocationRow;
 public class SegmentRules {
     private static final LostMoveMatcher LOST_MOVES = new LostMoveMatcher();
 
+    /**
+     * After lost writes, the addresses that a pool gains wait for its BNGs, a learning pool waits for every BNG or else for the operator,
+     * and no request gets a restored permanent address that another line reports. To keep the learning short, a BNG on the API does not
+     * inherit the day-long lease time of a RADIUS session.
+     */
+    public boolean vouchesAfterLostWrites() {
+        return true;
+    }
+
     /** An address whose session may still be running goes to no other user name, even if the pool has no other address. */
     public boolean withholdsWithoutProof() {
         return true;

@@ -68,6 +68,10 @@ public final class ApiCall {
         return call != null && call.caller().hasBngRole();
     }
 
+    public boolean isDryRun() {
+        return proposed instanceof Command.DryRun;
+    }
+
     /** Returns the scope that the command states, or 0. */
     public long tenant() {
         ClaimCommand.Call call = wrapper();

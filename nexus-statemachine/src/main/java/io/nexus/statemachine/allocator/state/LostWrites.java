@@ -3,6 +3,7 @@ package io.nexus.statemachine.allocator.state;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.model.LossCause;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.LearningRow;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * since the loss verifies a lease. {@code LearningHandler} changes the phases. Single-threaded.
  */
 public final class LostWrites {
-    private static final LearningRow NONE = new LearningRow(new Loss(0, 0, 0, 0, 0, 0, 0, 0), Phase.OVER, 0, List.of());
+    private static final LearningRow NONE =
+            new LearningRow(new Loss(0, 0, 0, 0, 0, 0, 0, 0, LossCause.UNSTATED), Phase.OVER, 0, List.of());
 
     private LearningRow stored = NONE;
     private LearningRow row = NONE;
@@ -81,13 +83,18 @@ public final class LostWrites {
             return false;
         }
         if (unitRow instanceof AllocationRow lease) {
-            return !isAfterLoss(lease.incarnation(), lease.seq())
-                    || isMarked(lease.usage())
-                    || lastUseMillis(lease) < endedMillis();
+            return isUnusedSinceLoss(lease);
         }
         return !(unitRow instanceof FormerRow former
                 && (former.kind().isForItsOwner() || former.awaitsUnknownSession())
                 && isAfterLoss(former.incarnation(), former.seq()));
+    }
+
+    /** True if nothing has verified the lease since the last loss, even if the pool has returned to its usual order. */
+    boolean isUnusedSinceLoss(AllocationRow lease) {
+        return !isAfterLoss(lease.incarnation(), lease.seq())
+                || isMarked(lease.usage())
+                || lastUseMillis(lease) < endedMillis();
     }
 
     /** Returns the sessions of a lease after a report. A buffered report from the lost period verifies nothing. */

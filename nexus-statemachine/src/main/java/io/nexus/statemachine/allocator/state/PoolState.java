@@ -264,18 +264,18 @@ public final class PoolState {
     }
 
     /**
-     * Returns the next free unit by the pool's policy, or {@link UnitBitmap#NONE}. It is one that {@linkplain #awaitedTables awaits
-     * a table} only if no other is free.
+     * Returns the next free unit by the pool's policy, or {@link UnitBitmap#NONE}.
      *
      * @param seed the start of the search under policy RANDOM; any number that is the same on every replica
+     * @param closed the result lies in one of these ranges only if no other unit is free
      */
-    public long nextFree(long seed) {
+    public long nextFree(long seed, List<UnitRange> closed) {
         boolean isDownwards = lostWrites.isAvoiding() && hasFreeUnit();
         long unit = isDownwards
                 ? widePrefixes.previousFree(units, avoidingStart(searchStart(seed)))
                 : widePrefixes.nextFree(units, searchStart(seed));
-        for (int left = awaitedTables.units().size(); left > 0; left--) {
-            UnitRange waiting = awaitedTables.rangeOf(unit);
+        for (int left = closed.size(); left > 0; left--) {
+            UnitRange waiting = UnitRange.containing(closed, unit);
             if (waiting == null) {
                 break;
             }
@@ -295,7 +295,7 @@ public final class PoolState {
         return (units.nextFree(start) + offset) % units.units();
     }
 
-    /** Like {@link #nextFree(long)}, within an aligned block. The search starts at the same offset as in the pool. */
+    /** Like {@link #nextFree(long, List)}, within an aligned block. The search starts at the same offset as in the pool. */
     public long nextFree(long seed, long block, int size) {
         long from = block | (searchStart(seed) & (size - 1));
         long unit = widePrefixes.firstFree(units, from, block + size);

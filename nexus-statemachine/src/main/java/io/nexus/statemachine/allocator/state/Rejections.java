@@ -334,6 +334,27 @@ public final class Rejections {
                 id);
     }
 
+    public static Rejected awaitsReports(PoolState pool) {
+        String id = pool.entry().spec().id();
+        return Rejected.because(
+                Reason.SEGMENT_RECOVERING,
+                "The new addresses of pool %s " + LearningCommand.UNVOUCHED_REFUSAL
+                        + ", so they wait until the BNGs have reported. `nexus pool show %s` tells how to end the wait.",
+                id,
+                id);
+    }
+
+    public static Rejected awaitsOperator(PoolState pool) {
+        String id = pool.entry().spec().id();
+        return Rejected.because(
+                Reason.SEGMENT_RECOVERING,
+                "Free addresses of pool %s " + LearningCommand.UNVOUCHED_REFUSAL
+                        + ", so a request without a gateway id must name its address. Repeat the lost allocations, and"
+                        + " then run `nexus pool resume %s --accept-risk`.",
+                id,
+                id);
+    }
+
     public static Rejected awaitsTables(PoolState pool) {
         String id = pool.entry().spec().id();
         return Rejected.because(

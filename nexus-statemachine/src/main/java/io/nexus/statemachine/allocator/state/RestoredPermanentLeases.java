@@ -15,14 +15,16 @@ public final class RestoredPermanentLeases {
     /** True if the lease is permanent, its holder has not used it since the loss, and a session of another line has reported its address since. */
     public static boolean isUsedByOtherLine(BatchTransaction transaction, UnitState lease) {
         AllocationRow row = lease.row();
+        LostWrites lost = lease.pool().lostWrites();
         return row.type() == AllocType.PERMANENT
-                && lease.pool().lostWrites().isUnverified(row)
+                && (transaction.rules().vouchesAfterLostWrites()
+                        ? lost.hasOccurred() && lost.isUnusedSinceLoss(row)
+                        : lost.isUnverified(row))
                 && transaction.rules().withholdsReportedPermanentAddresses()
                 && any(
                         row.usage().sessions(),
                         session -> session.reportsFromOtherLine()
-                                && session.seenAtMillis()
-                                        >= lease.pool().lostWrites().endedMillis()
+                                && session.seenAtMillis() >= lost.endedMillis()
                                 && transaction.guard().liveness(lease.pool()).isLive(session));
     }
 }

@@ -59,7 +59,8 @@ record AwaitedTables(RowOverlay rows, long nowMillis) {
         listed.forEach((bng, ranges) -> bngs.add(new Awaited(bng, nowMillis, AddressPlan.merged(ranges))));
         List<UnitRange> units = new ArrayList<>(gained);
         units.addAll(pool.awaitedTables().units());
-        set(pool, new AwaitedTablesRow(AddressPlan.merged(units), bngs));
+        AwaitedTablesRow row = pool.awaitedTables();
+        set(pool, new AwaitedTablesRow(AddressPlan.merged(units), bngs, row.reports(), row.unconfirmed()));
     }
 
     private static List<UnitRange> unitsAmong(List<UnitRange> gained, PoolState pool, List<Prefix> prefixes) {
@@ -113,12 +114,12 @@ record AwaitedTables(RowOverlay rows, long nowMillis) {
             return false;
         }
         List<Awaited> rest = filter(row.bngs(), isMeant.negate());
-        set(pool, rest.isEmpty() ? AwaitedTablesRow.NONE : new AwaitedTablesRow(row.units(), rest));
+        set(pool, new AwaitedTablesRow(row.units(), rest, row.reports(), row.unconfirmed()));
         return true;
     }
 
-    private void set(PoolState pool, AwaitedTablesRow row) {
+    void set(PoolState pool, AwaitedTablesRow row) {
         pool.awaitTables(row);
-        rows.put(RowKeys.awaitedTables(pool.instance()), row.bngs().isEmpty() ? null : row.encode());
+        rows.put(RowKeys.awaitedTables(pool.instance()), row.equals(AwaitedTablesRow.NONE) ? null : row.encode());
     }
 }

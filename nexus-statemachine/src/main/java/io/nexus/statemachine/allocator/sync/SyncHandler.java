@@ -59,6 +59,7 @@ public final class SyncHandler {
     private final RowOverlay overlay;
     private final SyncRows rows;
     private final Parts parts;
+    private final GainedAddresses gained;
     private final long now;
 
     /** The parts of the batch that a call uses. */
@@ -85,12 +86,18 @@ public final class SyncHandler {
         this.rows = new SyncRows(state, overlay);
         this.now = transaction.clockMillis();
         this.parts = new Parts(transaction, rows, new ClaimSweeper(context), learning, new AwaitedTables(overlay, now));
+        this.gained = new GainedAddresses(transaction, rows, parts.awaited);
+    }
+
+    public GainedAddresses gained() {
+        return gained;
     }
 
     /** Ends the waits that tables have settled. Every few seconds, drops abandoned tables, and gives up on the BNGs that are silent beyond {@code silent_bng_max}. */
     public void advance(long previousMillis) {
         if (previousMillis / 1_000 != now / 1_000) {
             state.pools.values().forEach(transaction.tables()::advance);
+            state.pools.values().forEach(gained::advance);
         }
         if (previousMillis / BngRow.PRECISION_MILLIS == now / BngRow.PRECISION_MILLIS
                 || !transaction.rules().tracksClaims()) {

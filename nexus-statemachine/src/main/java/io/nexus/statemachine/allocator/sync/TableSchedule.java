@@ -99,6 +99,7 @@ record TableSchedule(SyncRows rows, LearningHandler learning, SegmentRules rules
                 || any(
                         pools,
                         pool -> AwaitedTables.awaits(pool, row.key().gateway())
+                                || GainedAddresses.needsTable(pool, row)
                                 || (learning.awaitsTable(pool, row.key().gateway()) && !hasTaught(row, pool)));
     }
 

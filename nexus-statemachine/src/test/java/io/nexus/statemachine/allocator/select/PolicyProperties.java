@@ -77,14 +77,14 @@ class PolicyProperties {
                 if (free.add(unit)) {
                     state.end(unit, 1, null);
                 }
-                long next = state.nextFree(i);
+                long next = state.nextFree(i, List.of());
                 assertThat(next).isEqualTo(free.first());
                 if (random.nextBoolean()) {
                     state.allocate(next, null, true);
                     free.remove(next);
                 }
                 if (free.isEmpty()) {
-                    assertThat(state.nextFree(i)).isEqualTo(UnitBitmap.NONE);
+                    assertThat(state.nextFree(i, List.of())).isEqualTo(UnitBitmap.NONE);
                     free.add(edge);
                     state.end(edge, 1, null);
                 }
@@ -99,12 +99,12 @@ class PolicyProperties {
         long units = state.plan().unitCount();
         Set<Long> seen = new HashSet<>();
         for (long seed = 0; seed < 50; seed++) {
-            long next = state.nextFree(seed);
+            long next = state.nextFree(seed, List.of());
             assertThat(next).isBetween(0L, units - 1);
             seen.add(next >>> 16);
         }
         assertThat(seen).as("containers met").hasSizeGreaterThan(20);
-        assertThat(state.nextFree(7)).isEqualTo(state.nextFree(7));
+        assertThat(state.nextFree(7, List.of())).isEqualTo(state.nextFree(7, List.of()));
     }
 
     @ParameterizedTest

@@ -290,6 +290,7 @@ public final class SegmentBatcher {
     private static boolean endsBatch(CommandAttempt attempt) {
         Command command = DedupCommand.unwrap(attempt.envelope().command());
         return command instanceof LearningCommand.Begin
+                || command instanceof LearningCommand.CheckLease
                 || command instanceof RestoreCommand.RestoreRows
                 || command instanceof Command.AdoptOrphans;
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.server.service.access.Scope;
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.LossCause;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.BngPaths;
 import io.nexus.statemachine.rows.BngRow;
@@ -37,7 +38,10 @@ final class RestoredBngSurveyTest {
         BngRow row = new BngRow(BNG, null, 1, 0, 0, 30_000, 0, new BngRow.Heard(0, 0, 0, 0), BngPaths.NONE)
                 .with(new BngRow.OnApi(kept, List.of(), false));
         LearningRow learning = new LearningRow(
-                new LearningRow.Loss(1, 1, 1, 0, 0, 0, 0, 0), LearningRow.Phase.LEARNING, 0, List.of(awaited));
+                new LearningRow.Loss(1, 1, 1, 0, 0, 0, 0, 0, LossCause.OPERATOR),
+                LearningRow.Phase.LEARNING,
+                0,
+                List.of(awaited));
         GatewayIdSurvey survey = new GatewayIdSurvey();
         survey.add(new BngSurvey.Row(pool, 0, row, 0, learning));
         return survey.members(List.of(), Scope.ALL).get(0).use().synchronizes();
