@@ -10,20 +10,44 @@ import java.util.Optional;
  * @param stream the segment number, 0 to 65535
  * @param incarnation the stream's epoch, not negative
  * @param seq the sequence number in the stream, not negative
+ * @param issuer 15 bits that identify the cluster which has acknowledged the write; 0 if unknown
  */
-public record Token(int stream, int incarnation, long seq) {
+public record Token(int stream, int incarnation, long seq, int issuer) {
     private static final int BYTES = 2 + 4 + 8;
+    private static final int ISSUER_MAX = 0x7fff;
+
+    /** In the text, the issuer and a set sign bit take the upper half of the incarnation. */
+    private static final int ISSUED_INCARNATION_MAX = 0xffff;
 
     public Token {
         if (stream < 0 || stream > 0xffff || incarnation < 0 || seq < 0) {
             throw new IllegalArgumentException("token out of range: " + stream + "/" + incarnation + "/" + seq);
         }
+        if (issuer < 0 || issuer > ISSUER_MAX || (issuer != 0 && incarnation > ISSUED_INCARNATION_MAX)) {
+            throw new IllegalArgumentException("token has an invalid issuer: " + issuer);
+        }
+    }
+
+    public Token(int stream, int incarnation, long seq) {
+        this(stream, incarnation, seq, 0);
+    }
+
+    /** Returns the token as the cluster with this tag issues it. The tag 0 identifies no cluster. */
+    public Token issuedBy(int clusterTag) {
+        boolean isKnown = clusterTag != 0 && incarnation <= ISSUED_INCARNATION_MAX;
+        return new Token(stream, incarnation, seq, isKnown ? 1 + Math.floorMod(clusterTag, ISSUER_MAX) : 0);
+    }
+
+    public boolean isIssuedBy(int clusterTag) {
+        return issuer != 0 && equals(issuedBy(clusterTag));
     }
 
     /** Returns the token's opaque text form: 19 characters of base64url without padding. */
     public String encode() {
         ByteBuffer buffer = ByteBuffer.allocate(BYTES);
-        buffer.putShort((short) stream).putInt(incarnation).putLong(seq);
+        buffer.putShort((short) stream)
+                .putInt(issuer == 0 ? incarnation : Integer.MIN_VALUE | issuer << Short.SIZE | incarnation)
+                .putLong(seq);
         return Base64.getUrlEncoder().withoutPadding().encodeToString(buffer.array());
     }
 
@@ -34,7 +58,11 @@ public record Token(int stream, int incarnation, long seq) {
             if (buffer.remaining() != BYTES) {
                 return Optional.empty();
             }
-            return Optional.of(new Token(buffer.getShort() & 0xffff, buffer.getInt(), buffer.getLong()));
+            int stream = buffer.getShort() & 0xffff;
+            int word = buffer.getInt();
+            int issuer = word < 0 ? (word >>> Short.SIZE) & ISSUER_MAX : 0;
+            return Optional.of(
+                    new Token(stream, issuer == 0 ? word : word & ISSUED_INCARNATION_MAX, buffer.getLong(), issuer));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }

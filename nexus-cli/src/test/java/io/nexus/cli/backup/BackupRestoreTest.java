@@ -76,6 +76,7 @@ class BackupRestoreTest {
             assertThat(restore(target, chain, lost).records()).isEqualTo(3);
             assertThat(target.answers()).as("restored twice").isEqualTo(before);
 
+            target.resume("homes");
             assertThat(target.allocate("homes", "held", 0)).as("who comes back").isEqualTo(source(before, "held"));
             target.isp("acme", "other.example", "all");
             restore(target, chain, new RestoreRun.Options(null, true, false, 0));
@@ -229,6 +230,7 @@ class BackupRestoreTest {
                     .containsExactly(
                             tuple("", "the pool exists with different settings, which are kept"),
                             tuple("walter", "the pool no longer contains this address"));
+            target.resume("homes");
             String ip = target.allocate("homes", "anna", 0);
             assertThat(target.whoHad(ip).getKnownFromMs()).isEqualTo(knownFrom);
         }

@@ -68,6 +68,7 @@ final class FewerSegmentsRestoreTest {
             assertThat(placement(target)).isEqualTo(placement);
             addresses.forEach((subscriber, ip) ->
                     assertThat(target.allocate("wide", subscriber, 0)).isEqualTo(ip));
+            List.of(POOLS).forEach(target::resume);
             assertThat(target.allocate("wide", "newcomer", 0)).isNotIn(addresses.values());
         }
     }

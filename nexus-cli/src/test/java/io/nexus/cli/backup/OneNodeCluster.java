@@ -16,6 +16,7 @@ import io.nexus.api.v1.GroupServiceGrpc;
 import io.nexus.api.v1.HoldPolicy;
 import io.nexus.api.v1.Isp;
 import io.nexus.api.v1.IspServiceGrpc;
+import io.nexus.api.v1.PoolServiceGrpc;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.PutDeviceRequest;
 import io.nexus.api.v1.PutIspRequest;
@@ -24,6 +25,7 @@ import io.nexus.api.v1.PutSubscriberRequest;
 import io.nexus.api.v1.RecordServiceGrpc;
 import io.nexus.api.v1.ReleaseGatewayRequest;
 import io.nexus.api.v1.ReleaseRequest;
+import io.nexus.api.v1.RepairPoolRequest;
 import io.nexus.api.v1.ReserveRequest;
 import io.nexus.api.v1.SubscriberConfig;
 import io.nexus.api.v1.SubscriberSession;
@@ -254,6 +256,15 @@ final class OneNodeCluster implements AutoCloseable {
                         GetIspRequest.newBuilder().setId(id).build())
                 .join()
                 .getIsp();
+    }
+
+    /** After a restore, a pool chooses addresses for a client without a BNG only on the operator's word. */
+    void resume(String pool) {
+        PoolServiceGrpc.newBlockingStub(stub.getChannel())
+                .repairPool(RepairPoolRequest.newBuilder()
+                        .setPoolId(pool)
+                        .setAction("resume")
+                        .build());
     }
 
     @Override

@@ -64,6 +64,7 @@ class BackupSystemTest {
         start(1, dir.resolve("new"));
         operator.succeed("restore", later, "--check");
         operator.succeed("restore", later, "-s", servers());
+        operator.succeed("pool", "resume", "--all", "--accept-risk", "-s", servers());
         operator.succeed("verify", "-s", servers());
         try (NexusClient client = client()) {
             assertHeld(client, homes);

@@ -131,6 +131,7 @@ class FullRestartUpgradeSystemTest {
         }
         assertThat(operator.succeed("upgrade", "status")).contains("at feature level " + FeatureLevel.HIGHEST);
         removeLost("n2", "n3");
+        operator.succeed("pool", "resume", "--all", "--accept-risk");
         assertWritesSucceedAndNothingIsMissing(appliedOnFirstNode);
     }
 

@@ -196,6 +196,7 @@ class LogTailRecoverySystemTest {
 
     private void assertAllKeptAndNotReused() {
         assertThat(lookups(survivor, acknowledged)).isEqualTo(acknowledged);
+        cli.succeed("pool", "resume", "--all", "--accept-risk");
         try (NexusClient client = client(List.of(survivor.grpcAddress()))) {
             allocateMany(client, "p", "new", 10, acknowledged);
         }

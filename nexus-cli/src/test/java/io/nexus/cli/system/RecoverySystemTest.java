@@ -65,6 +65,8 @@ class RecoverySystemTest {
         assertThat(refused.exit).as(refused.text).isEqualTo(4);
         Ran done = command("segment", "recover", "--execute", "--accept-data-loss", "-s", server);
         assertThat(done.exit).as(done.text).isZero();
+        Ran resumed = command("pool", "resume", "--all", "--accept-risk", "-s", server);
+        assertThat(resumed.exit).as(resumed.text).isZero();
 
         Map<String, String> after = new ConcurrentHashMap<>();
         try (NexusClient client =

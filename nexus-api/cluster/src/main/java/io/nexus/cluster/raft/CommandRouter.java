@@ -57,6 +57,14 @@ public interface CommandRouter {
     }
 
     /**
+     * Returns the number by which the cluster recognizes the tokens and Class attributes that it has issued. It is 0 below feature
+     * level 6, because the nodes of earlier releases cannot read them with that number.
+     */
+    default int clusterTag() {
+        return 0;
+    }
+
+    /**
      * Returns how long a request should wait for the segment's leader. The result is {@link Long#MAX_VALUE} unless this
      * node has been without that leader for longer than a failover takes, as on the minority side of a partition.
      */

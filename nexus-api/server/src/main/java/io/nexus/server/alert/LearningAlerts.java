@@ -12,6 +12,7 @@ import io.nexus.server.service.directory.PoolDirectory;
 import io.nexus.server.service.pool.LearningStatus;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.rows.AwaitedTablesRow;
 import io.nexus.statemachine.rows.LearningRow;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the pools that keep addresses from new sessions until they know which of them are in use. */
 final class LearningAlerts {
@@ -37,13 +39,51 @@ final class LearningAlerts {
                 .forEach((id, status) -> alerts.add(learning(id, status, context, bngs, nowMillis)));
         for (PoolEntry pool : directory.all()) {
             TableWait wait = TableWaitStatus.of(pool, directory, context.scope());
+            AwaitedTablesRow waiting = directory.awaitedTables(pool.instance());
+            if (awaitsOnlyOperator(pool, waiting, directory)) {
+                alerts.add(awaitsOperator(pool.spec().id(), directory.learning(pool.instance())));
+            }
             if (wait != null && nowMillis - wait.getSinceMs() > TABLE_WAIT_MILLIS_MAX) {
                 PoolDirectory.PoolUsage usage = directory.usage(pool.instance());
                 boolean hasOtherRoom = usage != null && usage.size() - usage.allocated() > wait.getAddresses();
-                alerts.add(awaitsTable(pool.spec().id(), wait, hasOtherRoom ? Severity.WARNING : Severity.CRITICAL));
+                Severity severity = hasOtherRoom ? Severity.WARNING : Severity.CRITICAL;
+                alerts.add(
+                        waiting.reports() == null
+                                ? awaitsTable(pool.spec().id(), wait, severity)
+                                : awaitsReports(pool.spec().id(), wait, severity));
             }
         }
         return alerts;
+    }
+
+    /** True if the pool has allocations but no BNG, so that its clients are probably those that wait for the operator. */
+    private static boolean awaitsOnlyOperator(PoolEntry pool, AwaitedTablesRow waiting, PoolDirectory directory) {
+        LearningRow row = directory.learning(pool.instance());
+        PoolDirectory.PoolUsage usage = directory.usage(pool.instance());
+        return !waiting.unconfirmed().isEmpty()
+                && row != null
+                && (row.phase() == LearningRow.Phase.WATCHING || row.phase() == LearningRow.Phase.AVOIDING)
+                && usage != null
+                && (usage.allocated() > 0 || !LearningStatus.evidence(row).isEmpty())
+                && directory.bngsIn(pool.instance()).isEmpty();
+    }
+
+    private static Alert awaitsOperator(String id, @Nullable LearningRow row) {
+        return AlertKind.POOL_LEARNING
+                .alert(Severity.CRITICAL, id, "Pool " + id + " chooses no address for clients without a BNG")
+                .setAdvice((row == null ? "" : LearningStatus.evidence(row))
+                        + "No BNG can tell the pool which addresses the lost writes have allocated. Repeat those"
+                        + " allocations with their addresses, and then resume the pool.")
+                .addCommands(TableWaitStatus.resumeCommand(id))
+                .build();
+    }
+
+    private static Alert awaitsReports(String id, TableWait wait, Severity severity) {
+        return AlertKind.POOL_AWAITS_TABLE
+                .alert(severity, id, "The new addresses of pool " + id + " wait for the reports of its BNGs")
+                .setAdvice(wait.getSummary())
+                .addAllCommands(commands(id, wait.getBngsList()))
+                .build();
     }
 
     /** @param bngs the BNGs that the caller may know of */
@@ -85,6 +125,10 @@ final class LearningAlerts {
                 .setAdvice(status.getSummary() + outlook)
                 .addAllCommands(commands(
                         id, Stream.concat(unreached.stream(), overdue.stream()).toList()))
+                .addAllCommands(
+                        row == null || LearningStatus.evidence(row).isEmpty()
+                                ? List.of()
+                                : List.of(TableWaitStatus.resumeCommand(id)))
                 .build();
     }
 

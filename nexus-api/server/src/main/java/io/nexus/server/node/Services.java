@@ -72,6 +72,7 @@ import io.nexus.server.service.pool.BlockService;
 import io.nexus.server.service.pool.CatalogueServices;
 import io.nexus.server.service.pool.IspService;
 import io.nexus.server.service.pool.LearningStatus;
+import io.nexus.server.service.pool.LostWriteAlarm;
 import io.nexus.server.service.pool.PoolGroupService;
 import io.nexus.server.service.pool.PoolService;
 import io.nexus.server.service.pool.PoolShrinking;
@@ -132,6 +133,7 @@ final class Services implements AutoCloseable {
     private final BngMonitor bngMonitor;
     private final BindingSweeper bindingSweeper;
     private final ShrinkMonitor shrinkMonitor;
+    private final LostWriteAlarm lostWrites;
     private final SessionRecordCloser sessionCloser;
     private final DisconnectSender disconnectSender;
     private final PoolEvents poolEvents;
@@ -192,6 +194,8 @@ final class Services implements AutoCloseable {
         singleReplicaPools = new SingleReplicaPools(gate.cluster(), replication);
 
         lookups = new LookupService(gate.lookups(), self, base.meters());
+        lostWrites = new LostWriteAlarm(router, freshness, base.contexts());
+        lookups.onUnreachedToken(lostWrites::onUnreachedToken);
         bngs = new BngQueryService(freshness, router::featureLevel, clock, keyspaceThreads);
         bngMonitor = new BngMonitor(bngs, base.pools(), base.meters(), gate::isOpen);
         allocations =
@@ -441,6 +445,7 @@ final class Services implements AutoCloseable {
     void start() {
         bindingSweeper.start(base.setup().maxSegments());
         shrinkMonitor.start();
+        var unused = base.bootstrap().majorityRolledBack().thenAccept(lostWrites::onRolledBackMajority);
         base.changes().forwardTo(sessionCloser);
         sessionCloser.start();
         usageSampler.start(gate::isOpen);
@@ -454,6 +459,7 @@ final class Services implements AutoCloseable {
                 disconnectSender,
                 bindingSweeper,
                 shrinkMonitor,
+                lostWrites,
                 sessionCloser,
                 usageSampler,
                 bngMonitor,

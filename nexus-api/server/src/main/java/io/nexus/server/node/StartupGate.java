@@ -216,13 +216,26 @@ final class StartupGate {
             @Override
             public CompletableFuture<CommandResult> submit(
                     int segment, long commandId, Command command, long deadline) {
-                return whenOpen(running -> running.router.submit(segment, commandId, command, deadline));
+                return whenOpen(running -> running.router.submit(segment, commandId, command, deadline))
+                        .thenApply(this::tagged);
             }
 
             @Override
             public CompletableFuture<CommandResult> submit(
                     int segment, long commandId, Command command, Origin origin) {
-                return whenOpen(running -> running.router.submit(segment, commandId, command, origin));
+                return whenOpen(running -> running.router.submit(segment, commandId, command, origin))
+                        .thenApply(this::tagged);
+            }
+
+            private CommandResult tagged(CommandResult result) {
+                return new CommandResult(result.outcome(), result.token().issuedBy(clusterTag()));
+            }
+
+            @Override
+            public int clusterTag() {
+                return !isOpen() || featureLevel() < FeatureLevel.LEVEL_6
+                        ? 0
+                        : cluster().plan().clusterId().hashCode();
             }
 
             @Override

@@ -289,7 +289,8 @@ record LineLogin(
                 : sessions.loggedIn(request.packet(), request.identity(), granted, context);
         return record.thenApply(recorded -> granted.isEmpty()
                 ? ""
-                : ClassAttribute.of(plan.login(), allocations).value());
+                : ClassAttribute.of(plan.login(), allocations, leases.clusterTag())
+                        .value());
     }
 
     /** Returns what shows that the login belongs to a running session. */

@@ -47,7 +47,9 @@ public final class LoginRefusedException extends ProblemException {
             // While a restore, recovery or split is still adding rows, the lack of a lease shows nothing.
             case AUTO ->
                 evidence == SessionEvidence.NONE
-                        && (mayBeOutdated || problem.message().contains(LearningCommand.REFUSAL));
+                        && (mayBeOutdated
+                                || problem.message().contains(LearningCommand.REFUSAL)
+                                || problem.message().contains(LearningCommand.UNVOUCHED_REFUSAL));
         };
     }
 }

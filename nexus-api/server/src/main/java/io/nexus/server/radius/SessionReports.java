@@ -55,6 +55,7 @@ final class SessionReports {
     private final BngRestarts restarts;
     private final RadiusCounters counters;
     private final DroppedReports dropped;
+    private final ClassAudit audit;
 
     SessionReports(
             LineLeaseService leases,
@@ -71,6 +72,7 @@ final class SessionReports {
         this.pools = pools;
         this.records = records;
         this.restarts = restarts;
+        this.audit = new ClassAudit(leases, records::nowMillis);
     }
 
     /** Handles a packet whose addresses lie in the given address space. */
@@ -119,7 +121,9 @@ final class SessionReports {
             }
             return isNamed ? records.showsOtherSession(packet, context) : CompletableFuture.completedFuture(false);
         };
-        return found.thenCompose(subscriber -> recorded.apply(subscriber).thenCompose(showsOtherSession -> {
+        CompletableFuture<Subscriber> audited = found.thenCompose(
+                subscriber -> audit.check(classAttribute, subscriber, context).thenApply(checked -> subscriber));
+        return audited.thenCompose(subscriber -> recorded.apply(subscriber).thenCompose(showsOtherSession -> {
             Set<Flag> flags = flags(packet, isStop, addresses, subscriber, showsOtherSession);
             SessionReport report = report(packet, identity, flags, subscriber, classAttribute, timing);
             ReportPlan.Packet delivered = new ReportPlan.Packet(

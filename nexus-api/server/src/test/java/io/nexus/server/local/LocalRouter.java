@@ -64,6 +64,7 @@ public final class LocalRouter implements CommandRouter {
     private volatile Consumer<LogEntry> log = entry -> {};
     private final AtomicInteger undecided = new AtomicInteger();
     private volatile ExpiryLimits expiryLimits;
+    private volatile int clusterTag;
     private volatile int featureLevel = FeatureLevel.HIGHEST;
 
     private volatile int restartInterval;
@@ -77,6 +78,16 @@ public final class LocalRouter implements CommandRouter {
             engine.load(store.segment(segment), null);
             engines.put(segment, engine);
         }
+    }
+
+    @Override
+    public int clusterTag() {
+        return clusterTag;
+    }
+
+    /** Makes the Class attributes carry this tag. */
+    public void clusterTag(int tag) {
+        clusterTag = tag;
     }
 
     @Override

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>One or all segments lose up to four minutes of writes. A <em>repair</em> follows: a restore or a forced recovery
  *       ({@link Repairs}). The accounting of a BNG may return later than its logins, or pause.
+ *   <li>All disks return from a snapshot, and only the Class attributes of the lost leases can show that.
  *   <li>The wall clock of all nodes is between 40 s and a year off, until a time service corrects it ({@link NodeClocks}).
  * </ul>
  *
@@ -44,6 +45,7 @@ final class DisasterSchedule implements FaultSchedule {
     private final Map<Bng, Long> accountingFromMillis = new HashMap<>();
     private Topology topology;
     private int interruptions;
+    private boolean blocksLogins;
     private long rebootMillis;
 
     /** The restored rows may have lease times that the gaps of a replayed detail file have stretched. */
@@ -69,7 +71,9 @@ final class DisasterSchedule implements FaultSchedule {
 
     @Override
     public void receive(Packet packet, Consumer<Answer> bng) {
-        if (packet.isAccessRequest() || loop.now() >= accountingFromMillis.getOrDefault(packet.bng(), 0L)) {
+        if (packet.isAccessRequest()
+                ? !blocksLogins
+                : loop.now() >= accountingFromMillis.getOrDefault(packet.bng(), 0L)) {
             server.receive(packet, bng);
         }
     }
@@ -99,7 +103,13 @@ final class DisasterSchedule implements FaultSchedule {
                 loseWrites(false);
             }
             case 4 -> loseWrites(true);
-            default -> loseWrites(false);
+            default -> {
+                if (run.random("rollback").chance(0.4)) {
+                    rollBackDisks();
+                } else {
+                    loseWrites(false);
+                }
+            }
         }
         deadline.watch(run.isp().longestLeaseMillis() + 60_000, this::whyItMayLearnLonger);
         if (random.chance(0.75)) {
@@ -215,6 +225,35 @@ final class DisasterSchedule implements FaultSchedule {
         run.trace().log(null, () -> "repair ends");
         limits.outageEnded();
         topology.bngs.forEach(this::maybePauseAccounting);
+    }
+
+    /**
+     * All disks return from a snapshot. No pool can know of that before a report shows it, so the logins return only after each session
+     * has had time to report. The operator then tells the pools that have seen no proof, for example because the BNGs send no Class.
+     */
+    private void rollBackDisks() {
+        long lostFromMillis = loop.now();
+        Map<Integer, SegmentImage> old = cluster.images(SEGMENTS);
+        cluster.run(random.between(1_000, 240_000));
+        restoresReplayedReports =
+                server.detailFile().wasInUseSince(lostFromMillis - run.isp().longestLeaseMillis());
+        interrupt(SEGMENTS);
+        history.writesLost(old, lostFromMillis);
+        cluster.clocks.restart();
+        topology.lines.forEach(line -> line.doubt(Exemption.LOST_WRITES));
+        limits.forget(SEGMENTS, lostFromMillis, bng -> 0);
+        run.trace().log(null, () -> "the disks are rolled back");
+        cluster.rollBack(old.values());
+        blocksLogins = true;
+        cluster.run(topology.bngs.stream()
+                .mapToLong(Bng::longestIntervalMillis)
+                .max()
+                .orElseThrow());
+        cluster.pools()
+                .forEach(pool -> cluster.learnUnlessProven(
+                        pool, old.get(pool.segment()).position().clockMillis()));
+        blocksLogins = false;
+        limits.outageEnded();
     }
 
     /** A pause of at most one interval may look like the gap between two reports of a BNG with few sessions. */

@@ -95,7 +95,7 @@ enum Exemption {
     /** A learning pool that RADIUS shares with the API gives unknown RADIUS sessions up to 2.5 assumed intervals to report. */
     LEARNING_AWAITS_RADIUS_REPORTS(Category.RECOVERY),
     /** A BNG that renews has taken over a RADIUS lease of a pool without a lease time, so the pool learns for up to 18 hours. */
-    LEARNING_AWAITS_DAY_LONG_LEASE(Category.RECOVERY),
+    LEARNING_AWAITS_TAKEN_OVER_LEASE(Category.RECOVERY),
     /** A BNG that Nexus cannot ask has the subscriber's lease, so only a claim protects the session at a BNG that synchronizes. */
     LEASE_AT_UNASKED_BNG(Category.RECOVERY),
 

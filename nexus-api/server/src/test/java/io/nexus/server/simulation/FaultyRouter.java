@@ -9,6 +9,7 @@ import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.ExpiryCommand.QueueRestart;
 import io.nexus.statemachine.command.SessionCommand.EndBngSessions;
 import io.nexus.statemachine.command.SessionCommand.RollBackLogin;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Reason;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntPredicate;
@@ -30,6 +31,11 @@ final class FaultyRouter implements CommandRouter {
         this.loop = run.loop();
         this.random = run.clusterRandom();
         this.leaders = leaders;
+    }
+
+    @Override
+    public int clusterTag() {
+        return featureLevel() < FeatureLevel.LEVEL_6 ? 0 : 1;
     }
 
     @Override

@@ -15,7 +15,7 @@ record LearningLimits(EventLoop loop, SimulatedCluster cluster, ApiTopology topo
     /** Without a lease time, a RADIUS lease lasts a day, and Nexus assumes its longest interval. */
     private static final Duration ASSUMED_INTERVAL_WITHOUT_TTL = Duration.ofMinutes(20);
 
-    private static final Duration WAIT_FOR_DAY_LONG_LEASE = Duration.ofHours(18);
+    private static final Duration WAIT_FOR_TAKEN_OVER_LEASE = Duration.ofHours(1);
 
     /** Returns null if the pool should have resumed, or plans to wait for longer than the manual states. */
     @Nullable
@@ -36,8 +36,8 @@ record LearningLimits(EventLoop loop, SimulatedCluster cluster, ApiTopology topo
         }
         boolean hasTtl = pool.spec().defaultTtlSeconds() > 0;
         if (awaited.stream().anyMatch(bng -> bng.bng().isOnApi())) {
-            return !hasTtl && remainingMillis <= WAIT_FOR_DAY_LONG_LEASE.toMillis()
-                    ? Exemption.LEARNING_AWAITS_DAY_LONG_LEASE
+            return !hasTtl && remainingMillis <= WAIT_FOR_TAKEN_OVER_LEASE.toMillis()
+                    ? Exemption.LEARNING_AWAITS_TAKEN_OVER_LEASE
                     : null;
         }
         long intervalMillis = (hasTtl ? ASSUMED_INTERVAL : ASSUMED_INTERVAL_WITHOUT_TTL).toMillis();

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.nexus.server.simulation.Violation.Kind;
+import io.nexus.statemachine.model.LossCause;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -78,6 +80,19 @@ class RadiusSimulationProperties {
         assertThat(RadiusSimulation.run(Setup.of(121_462_822, Population.IDENTIFIED))
                         .failures())
                 .isEmpty();
+    }
+
+    /** Whether a run rolls back its disks depends on its traffic, so this takes the first such run among the disaster seeds. */
+    @Test
+    void classAttribute_provesThatDisksWereRolledBack() {
+        assertThat(LongStream.rangeClosed(1, 2_000)
+                        .mapToObj(seed -> new Run(Setup.of(seed, Population.IDENTIFIED)))
+                        .filter(run -> run.model().hasDisasters())
+                        .map(RadiusSimulation::run)
+                        .filter(result -> result.scenarios().contains(LossCause.CLASS))
+                        .findFirst())
+                .hasValueSatisfying(result -> assertThat(result.failures())
+                        .noneMatch(failure -> failure.kind().category == Violation.Category.SAFETY));
     }
 
     @ParameterizedTest

@@ -154,7 +154,8 @@ final class Repairs {
                         incarnation,
                         0,
                         losses,
-                        image.position().clockMillis()));
+                        image.position().clockMillis(),
+                        cluster.operatorsCause()));
     }
 
     /** The operator ends the wait for a BNG that does not report, for example because it has no session left. */

@@ -310,11 +310,11 @@ class RestoredPoolLimitsTest {
     }
 
     /**
-     * See {@link Exemption#LEARNING_AWAITS_DAY_LONG_LEASE}. Frequent calls do not shorten the wait, because the BNG
-     * may have a lost lease of the same length, which it renews only every twelve hours.
+     * See {@link Exemption#LEARNING_AWAITS_TAKEN_OVER_LEASE}. Frequent calls do not shorten the wait, because the BNG
+     * may have a lost lease of the same length, which it renews only every half hour.
      */
     @Test
-    void radiusLeaseThatARenewingBngHasTakenOver_makesAPoolWithoutTtlLearnFor18Hours() {
+    void radiusLeaseThatARenewingBngHasTakenOver_makesAPoolWithoutTtlLearnFor45Minutes() {
         start();
         String pool = pool("10.0.0.0/29", 0);
         String user = "ann@" + Isp.REALM;
@@ -325,11 +325,11 @@ class RestoredPoolLimitsTest {
         radius(user, report("Stop"));
         restore();
 
-        for (int hour = 0; hour < 18; hour++) {
+        for (int minute = 0; minute < 45; minute += 5) {
             assertThat(call(ApiRequest.renew(moved.allocation(), pool, "a")).refusal())
                     .isNull();
             assertThat(call(ApiRequest.allocate("bob", pool, "a")).refusal()).isEqualTo(Reason.SEGMENT_RECOVERING);
-            cluster.run(Duration.ofHours(1).toMillis());
+            cluster.run(Duration.ofMinutes(5).toMillis());
         }
         call(ApiRequest.renew(moved.allocation(), pool, "a"));
 

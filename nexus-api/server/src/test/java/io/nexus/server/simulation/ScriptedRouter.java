@@ -44,6 +44,11 @@ final class ScriptedRouter implements CommandRouter {
     }
 
     @Override
+    public int clusterTag() {
+        return next.clusterTag();
+    }
+
+    @Override
     public int featureLevel() {
         return next.featureLevel();
     }

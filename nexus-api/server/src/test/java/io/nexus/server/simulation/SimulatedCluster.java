@@ -9,12 +9,14 @@ import io.nexus.server.service.history.HistoryReader;
 import io.nexus.server.service.lookup.Lookups;
 import io.nexus.server.service.record.RecordService;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.LossCause;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.AwaitedTablesRow;
@@ -61,6 +63,8 @@ final class SimulatedCluster implements AutoCloseable {
     private final List<LockstepRecords> records = new ArrayList<>();
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final List<BiConsumer<String, @Nullable UnitRow>> rowListeners = new ArrayList<>();
+    private final Set<Integer> rolledBackPools = new HashSet<>();
+    private final Set<List<Long>> alarms = new HashSet<>();
     private ExpiryLimits limits = ExpiryLimits.DEFAULT;
     private boolean isInstalling;
     private boolean isNodeDown;
@@ -154,11 +158,49 @@ final class SimulatedCluster implements AutoCloseable {
     }
 
     private void rowChanged(byte[] key, byte @Nullable [] value) {
+        if (key[0] == RowKeys.LEARNING && value != null && !isInstalling) {
+            checkAlarm(RowKeys.instance(key), LearningRow.decode(value).loss());
+        }
         if (key[0] == RowKeys.ALLOCATION) {
             String address = addressOf(key);
             UnitRow row = value == null ? null : UnitRow.decode(value);
             rowListeners.forEach(listener -> listener.accept(address, row));
         }
+    }
+
+    /** A pool may take a Class for proof of lost writes only after a rollback, and only once. */
+    private void checkAlarm(int instance, LearningRow.Loss loss) {
+        if (loss.cause() == LossCause.CLASS && alarms.add(List.of((long) instance, loss.id()))) {
+            run.trace().reached(LossCause.CLASS);
+            if (!rolledBackPools.remove(instance)) {
+                run.finding(Violation.Kind.FALSE_ALARM, null, null).report("pool " + instance + " has " + loss);
+            }
+        }
+    }
+
+    /** Puts earlier rows back, as a disk snapshot does. No command tells the pools of their loss. */
+    void rollBack(Collection<SegmentImage> images) {
+        pools().forEach(pool -> rolledBackPools.add(pool.instance()));
+        for (SegmentImage image : images) {
+            // A running store refuses to go back in its log, so only the rows, the sequence number and the clock
+            // return.
+            Position old = image.position();
+            long index = store.segment(old.stream()).position().index() + 1;
+            install(new SegmentImage(old.atLog(old.term(), index, old.clockMillis()), image.rows()));
+        }
+    }
+
+    /** The operator makes a pool learn that has not noticed the rollback. Later proof of that loss is a false alarm. */
+    void learnUnlessProven(PoolEntry pool, long lostSinceMillis) {
+        if (rolledBackPools.remove(pool.instance())) {
+            commit(
+                    pool.segment(),
+                    new LearningCommand.Begin(pool.instance(), -1, 0, 0, lostSinceMillis, operatorsCause()));
+        }
+    }
+
+    LossCause operatorsCause() {
+        return LossCause.ofOperator(leaders.featureLevel());
     }
 
     Collection<PoolEntry> pools() {

@@ -20,6 +20,8 @@ record Violation(Kind kind, String description) {
         REAUTHENTICATION_FAILED(Category.SAFETY),
         /** The history neither names the line that had an address nor warns. */
         HISTORY_WRONG(Category.SAFETY),
+        /** A pool has taken a Class for proof of lost writes, although it has lost none or knew of the loss. */
+        FALSE_ALARM(Category.SAFETY),
         /** An internal error, or an answer that contradicts the ISP's configuration. */
         UNEXPECTED_ANSWER(Category.SAFETY),
         /** Nexus has refused the renewal and the reclaim of a subscriber's newest session on the API. */

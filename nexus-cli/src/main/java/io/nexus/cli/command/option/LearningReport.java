@@ -9,7 +9,7 @@ import io.nexus.cli.common.Plurals;
 import io.nexus.cli.common.TerminalText;
 import java.util.List;
 
-/** Tells the operator which pools wait after a restore or recovery, and which serve at a risk. */
+/** Tells the operator which pools wait after a restore or recovery, and which have no BNG to wait for. */
 public final class LearningReport {
     private LearningReport() {}
 
@@ -52,8 +52,8 @@ public final class LearningReport {
         if (serving > 0) {
             server.print("Nexus knows no BNG to wait for in " + Plurals.count(serving, "pool")
                     + ". Such a pool starts to learn when RADIUS or a BNG that synchronizes uses it."
-                    + " Until then, other API clients can allocate (BNGs after 30 seconds), at some risk of repeating a lost allocation."
-                    + " `nexus pool learn POOL --wait DURATION` makes them wait.");
+                    + " A client without a BNG, such as billing, must name each address: repeat its lost allocations, and then run"
+                    + " `nexus pool resume POOL --accept-risk`.");
         }
     }
 }

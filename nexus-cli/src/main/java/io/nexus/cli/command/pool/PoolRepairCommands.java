@@ -134,7 +134,7 @@ final class PoolRepairCommands {
 
         private List<String> allPools() {
             return LearningReport.allPools(server).stream()
-                    .filter(pool -> pool.hasLearning() || (pool.hasTableWait() && !waived.isEmpty()))
+                    .filter(pool -> waived.isEmpty() || pool.hasLearning() || pool.hasTableWait())
                     .map(pool -> pool.getSpec().getId())
                     .toList();
         }

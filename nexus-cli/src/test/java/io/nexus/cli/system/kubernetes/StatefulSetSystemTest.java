@@ -197,6 +197,7 @@ class StatefulSetSystemTest {
                 .filteredOn("DOWN"::equals)
                 .hasSize(3));
         nexus(3, "segment", "recover", "--execute", "--accept-data-loss");
+        eventually(() -> nexus(3, "pool", "resume", "--all", "--accept-risk"));
         verify("recovered", 5);
         eventually(() -> {
             JsonNode status = status(0);

@@ -185,7 +185,8 @@ public final class BootstrapProtocol implements AutoCloseable {
                     to -> transport.hello(to, check.withMarkQuery(hello)),
                     results -> check.evaluate(results, plan)
                             .ifPresentOrElse(
-                                    committed::completeExceptionally, () -> stopRolledBackPeers.accept(results)));
+                                    cause -> stopAfterNotice(check, () -> committed.completeExceptionally(cause)),
+                                    () -> stopRolledBackPeers.accept(results)));
             return;
         }
         if (stored.stage().isCommitted() && plan != null) {
@@ -203,6 +204,24 @@ public final class BootstrapProtocol implements AutoCloseable {
         }
         HelloRequest hello = hello(stored);
         callAll(policy.targets(stored), address -> transport.hello(address, hello), results -> decide(stored, results));
+    }
+
+    /**
+     * Runs the task that stops this node. If a majority was rolled back, this first tells those nodes, because they go on serving and
+     * have no other way to notice their loss. A notice that gets lost is sent again at this node's next start.
+     */
+    void stopAfterNotice(DiskRollbackCheck check, Runnable stop) {
+        StoredIdentity stored = identity.stored();
+        ClusterPlan plan = stored.plan();
+        if (plan == null || check.rolledBackPeers().checkMajority(plan).isEmpty()) {
+            stop.run();
+            return;
+        }
+        HelloRequest notice = check.withMajorityNotice(hello(stored));
+        var unused = CompletableFuture.allOf(policy.targets(stored).stream()
+                        .map(to -> transport.hello(to, notice))
+                        .toArray(CompletableFuture<?>[]::new))
+                .whenComplete((done, failure) -> stop.run());
     }
 
     private HelloRequest hello(StoredIdentity stored) {

@@ -201,7 +201,14 @@ public final class BootstrapService implements AutoCloseable {
 
     /** Demands that this node, which is already running, stop: completes {@link #mustStop}. */
     public void demandStop(DataDirectoryException cause) {
-        endpoint.mustStop().complete(cause);
+        protocol.stopAfterNotice(
+                new DiskRollbackCheck(marks, rolledBackPeers, Map::of),
+                () -> endpoint.mustStop().complete(cause));
+    }
+
+    /** Completes if a peer has found that a majority was rolled back, including this node. The number identifies that rollback. */
+    public CompletableFuture<Long> majorityRolledBack() {
+        return endpoint.majorityRolledBack();
     }
 
     public BootstrapTransport transport() {

@@ -39,6 +39,7 @@ public final class ClusterPeerEndpoint extends ClusterPeerServiceGrpc.ClusterPee
     private final BootstrapResponder responder;
     private final DiskMarks marks;
     private final CompletableFuture<DataDirectoryException> mustStop = new CompletableFuture<>();
+    private final CompletableFuture<Long> majorityRolledBack = new CompletableFuture<>();
     private volatile @Nullable Handlers handlers;
 
     ClusterPeerEndpoint(BootstrapResponder responder, DiskMarks marks) {
@@ -85,6 +86,10 @@ public final class ClusterPeerEndpoint extends ClusterPeerServiceGrpc.ClusterPee
         return mustStop;
     }
 
+    CompletableFuture<Long> majorityRolledBack() {
+        return majorityRolledBack;
+    }
+
     /**
      * Fails the call and demands a stop. A node with a rolled-back disk must not reply, because its marks would
      * overwrite the peer's evidence of the newer disk.
@@ -109,6 +114,11 @@ public final class ClusterPeerEndpoint extends ClusterPeerServiceGrpc.ClusterPee
         if (missingMark.isPresent() && !request.getAsks()) {
             failAndStop(request.getFrom().getName(), missingMark.get(), observer);
             return;
+        }
+        if (missingMark.isPresent() && request.getMajorityRolledBack()) {
+            // Every receiver derives the same number, so that the pools begin to learn only once.
+            majorityRolledBack.complete(
+                    request.getToldList().stream().mapToLong(DiskMark::getNonce).sum());
         }
         HelloReply reply = responder.hello(request).toBuilder()
                 .setTold(marks.peerMark(caller))

@@ -42,6 +42,11 @@ record DiskRollbackCheck(
         return withMarkQuery(hello).toBuilder().setAsks(false).build();
     }
 
+    /** Like {@link #withMarkQuery}, but tells a receiver with a rolled-back disk that its cluster has lost writes. */
+    HelloRequest withMajorityNotice(HelloRequest hello) {
+        return withMarkQuery(hello).toBuilder().setMajorityRolledBack(true).build();
+    }
+
     /**
      * Returns the reason why this node must not start: its own disk was rolled back, or a Raft group's majority was.
      */

@@ -21,6 +21,7 @@ import io.nexus.statemachine.command.RestoreCommand.RestoreRows;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.BlockLayout;
 import io.nexus.statemachine.model.LeftOut;
+import io.nexus.statemachine.model.LossCause;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
@@ -208,7 +209,12 @@ public final class PoolRestorer {
             return CompletableFuture.completedFuture(target);
         }
         Command begin = new LearningCommand.Begin(
-                pool.instance(), source.backup(), waitMillis, source.earlierLosses(), source.lostSinceMillis());
+                pool.instance(),
+                source.backup(),
+                waitMillis,
+                source.earlierLosses(),
+                source.lostSinceMillis(),
+                LossCause.ofOperator(router.featureLevel()));
         return submit(pool.segment(), begin, context).thenApply(begun -> target);
     }
 

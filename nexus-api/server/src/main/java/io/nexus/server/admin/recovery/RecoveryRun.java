@@ -20,6 +20,7 @@ import io.nexus.statemachine.command.PoolsPage;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Incarnation;
+import io.nexus.statemachine.model.LossCause;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import java.io.IOException;
@@ -396,7 +397,12 @@ final class RecoveryRun implements RecoverySequencer.Steps {
     private void beginLearning(Incarnation next) throws InterruptedException {
         for (PoolEntry pool : poolCatchUp.servedPools(next.segment())) {
             Command begin = new LearningCommand.Begin(
-                    pool.instance(), next.nonce(), waitMillis, 0, next.parent().clockMillis());
+                    pool.instance(),
+                    next.nonce(),
+                    waitMillis,
+                    0,
+                    next.parent().clockMillis(),
+                    LossCause.ofOperator(context.router().featureLevel()));
             if (execute(next.segment(), begin, random.nextLong()) instanceof Outcome.Rejected) {
                 submit(next.segment(), new Command.OpenPool(pool), random.nextLong()); // the source never had it
                 submit(next.segment(), begin, random.nextLong());

@@ -10,15 +10,19 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The Class attribute (RFC 2865, section 5.25) that a BNG repeats in its accounting: {@code nx1.} and, in base64url, the
- * login number and the pool instance and unit of each lease. It is printable and usually shorter than 40 octets. It only
- * says where to look, so a forged or outdated one matches no other line's session.
+ * login number and the pool instance and unit of each lease. It only says where to look, so a forged or outdated one
+ * matches no other line's session. From feature level 6 it also has a {@link Stamp}. It is printable, and has 32 to 50 octets for a
+ * typical login.
  *
  * @param login 0 if the Access-Request could not be told from a repetition
+ * @param stamp null if the attribute has none
  */
-public record ClassAttribute(long login, List<Lease> leases) {
+public record ClassAttribute(
+        long login, List<Lease> leases, @Nullable Stamp stamp) {
     public static final String NAME = "Class";
     static final ClassAttribute NONE = new ClassAttribute(0, List.of());
 
@@ -27,13 +31,32 @@ public record ClassAttribute(long login, List<Lease> leases) {
 
     public record Lease(int instance, long unit) {}
 
-    public static ClassAttribute of(long login, List<Allocation> allocations) {
+    /**
+     * What lets a cluster recognize a lease that it has granted and forgotten.
+     *
+     * @param clusterTag identifies the cluster, and is never 0
+     * @param grants one for each lease
+     */
+    public record Stamp(int clusterTag, long grantedSeconds, List<Grant> grants) {}
+
+    public record Grant(int generation, int incarnation) {}
+
+    public ClassAttribute(long login, List<Lease> leases) {
+        this(login, leases, null);
+    }
+
+    /** @param clusterTag 0 for an attribute without a stamp */
+    public static ClassAttribute of(long login, List<Allocation> allocations, int clusterTag) {
+        List<Allocation> named = allocations.stream().limit(LEASES_MAX).toList();
+        long grantedMillis =
+                named.stream().mapToLong(Allocation::renewedAtMillis).max().orElse(0);
+        List<Grant> grants = named.stream()
+                .map(each -> new Grant(each.generation(), each.incarnation()))
+                .toList();
         return new ClassAttribute(
                 login,
-                allocations.stream()
-                        .limit(LEASES_MAX)
-                        .map(ClassAttribute::lease)
-                        .toList());
+                named.stream().map(ClassAttribute::lease).toList(),
+                clusterTag == 0 ? null : new Stamp(clusterTag, grantedMillis / 1_000, grants));
     }
 
     /** The first Class of the packet that Nexus wrote; {@link #NONE} if there is none, or if the BNG has cut it short. */
@@ -52,6 +75,10 @@ public record ClassAttribute(long login, List<Lease> leases) {
     public String value() {
         ByteWriter bytes = new ByteWriter().u64(login).vint31(leases.size());
         leases.forEach(lease -> bytes.vint31(lease.instance).vint(lease.unit));
+        if (stamp != null) {
+            bytes.u32(Integer.toUnsignedLong(stamp.clusterTag)).vint(stamp.grantedSeconds);
+            stamp.grants.forEach(grant -> bytes.vint31(grant.generation).vint31(grant.incarnation));
+        }
         String text = PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.toByteArray());
         return "0x" + HexFormat.of().formatHex(text.getBytes(StandardCharsets.US_ASCII));
     }
@@ -68,10 +95,21 @@ public record ClassAttribute(long login, List<Lease> leases) {
             for (int count = bytes.vint(LEASES_MAX); count > 0; count--) {
                 leases.add(new Lease(bytes.vint31(), bytes.vint() & RowKeys.UNIT_MAX));
             }
+            Stamp stamp = bytes.remaining() == 0 ? null : readStamp(bytes, leases.size());
             bytes.end();
-            return new ClassAttribute(login, leases);
+            return new ClassAttribute(login, leases, stamp);
         } catch (MalformedBytesException | IllegalArgumentException e) {
             return NONE; // the report is matched by its other attributes
         }
+    }
+
+    private static Stamp readStamp(ByteReader bytes, int leases) {
+        int clusterTag = (int) bytes.u32();
+        long grantedSeconds = bytes.vint();
+        List<Grant> grants = new ArrayList<>();
+        while (grants.size() < leases) {
+            grants.add(new Grant(bytes.vint31(), bytes.vint31()));
+        }
+        return new Stamp(clusterTag, grantedSeconds, grants);
     }
 }

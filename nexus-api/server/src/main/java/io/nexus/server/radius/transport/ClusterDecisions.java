@@ -60,6 +60,12 @@ public final class ClusterDecisions implements RadiusDecisions {
 
     private static final String REPORT_OPERATION = "POST /api/v1/radius/accounting";
 
+    /** A cluster that awaits its restore does not know which logins need an address, so it must not pass any on without one. */
+    private static final Problem NO_POOLS = Problem.retry(
+            Reason.STALE_READ,
+            Duration.ofSeconds(1),
+            "This node knows no pool, so the proxy answers no login. Create a pool, or restore a backup.");
+
     private static final String USER_NAME = "User-Name";
 
     private static final byte EAP_FAILURE = 4;
@@ -117,6 +123,10 @@ public final class ClusterDecisions implements RadiusDecisions {
         if (upstream.isTunnelled() || isExempt(client.replyRules().ignored(), values)) {
             return CompletableFuture.completedFuture(accept);
         }
+        if (!isStaticOnly && isClusterEmpty(request)) {
+            refusals.failed(request, NO_POOLS);
+            return CompletableFuture.failedFuture(NO_POOLS.exception());
+        }
         if (!mayGetAddresses && !upstream.claimsAddresses()) {
             if (!isStaticOnly) {
                 attributes.putAll(upstream.replyAttributes());
@@ -145,6 +155,12 @@ public final class ClusterDecisions implements RadiusDecisions {
                                         thrown, client.replyRules().reauthenticates())
                         ? CompletableFuture.completedFuture(reject(request, Problems.of(thrown)))
                         : CompletableFuture.failedFuture(thrown));
+    }
+
+    private boolean isClusterEmpty(ClientPacket request) {
+        CallContext context = access.readContextAs(
+                request.client().credential(), LOGIN_OPERATION, request.source().getAddress());
+        return context != null && context.directory().isClusterEmpty();
     }
 
     @Override

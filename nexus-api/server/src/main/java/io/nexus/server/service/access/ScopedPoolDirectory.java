@@ -92,6 +92,16 @@ record ScopedPoolDirectory(PoolDirectory directory, Scope scope) implements Pool
     }
 
     @Override
+    public boolean isClusterEmpty() {
+        return directory.isClusterEmpty();
+    }
+
+    @Override
+    public boolean distrustsAnyPool() {
+        return directory.distrustsAnyPool();
+    }
+
+    @Override
     public AwaitedTablesRow awaitedTables(int instance) {
         return byInstance(instance) == null ? AwaitedTablesRow.NONE : directory.awaitedTables(instance);
     }

@@ -5,6 +5,7 @@ import io.nexus.cluster.error.Problem;
 import io.nexus.cluster.metrics.Meters;
 import io.nexus.cluster.metrics.MetricNames;
 import io.nexus.cluster.metrics.SessionRuleLog;
+import io.nexus.cluster.raft.CommandRouter;
 import io.nexus.server.service.CommandIds;
 import io.nexus.server.service.Idempotency;
 import io.nexus.server.service.Outcomes;
@@ -107,6 +108,11 @@ public final class LineLeaseService {
     /** True until the upgrade of a cluster below {@link FeatureLevel#LOWEST_SERVED} is finalized. The router refuses every command then. */
     public boolean awaitsFinalization() {
         return access.router().featureLevel() < FeatureLevel.LOWEST_SERVED;
+    }
+
+    /** See {@link CommandRouter#clusterTag}. */
+    public int clusterTag() {
+        return access.router().clusterTag();
     }
 
     /** A number that no other call returns, on any node. */

@@ -15,6 +15,7 @@ import io.nexus.statemachine.command.BindingCommand;
 import io.nexus.statemachine.command.BindingCommand.WithdrawOffer;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.LastResort;
+import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.GroupEntry;
@@ -613,7 +614,8 @@ final class PoolGroupAllocator {
 
     private static boolean awaitsTable(Problem problem) {
         return problem.reason() == Reason.SEGMENT_RECOVERING
-                && problem.message().contains(SyncCommand.TABLE_WAIT_REFUSAL);
+                && (problem.message().contains(SyncCommand.TABLE_WAIT_REFUSAL)
+                        || problem.message().contains(LearningCommand.UNVOUCHED_REFUSAL));
     }
 
     /** True if the pool would serve the command as a {@link LastResort}. */

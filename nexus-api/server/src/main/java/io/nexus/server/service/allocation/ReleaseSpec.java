@@ -53,6 +53,7 @@ record ReleaseSpec(
                 request.getToken().isEmpty()
                         ? null
                         : Token.decode(request.getToken())
+                                .map(issued -> issued.issuedBy(0)) // the command stores no issuer
                                 .orElseThrow(() -> Problem.field("token", "The value is not the token of a response.")
                                         .exception()),
                 withBngRole(context));

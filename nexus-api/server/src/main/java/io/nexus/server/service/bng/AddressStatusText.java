@@ -125,7 +125,10 @@ public record AddressStatusText(PoolDirectory directory, Scope scope, Predicate<
                         : " (the first until " + Instant.ofEpochSecond(wait.firstEndSeconds()) + ")");
         String them = wait.units() == 1 ? "it" : "them";
         String clause = switch (last.cause()) {
-            case NEW_RANGE -> "until the BNG's next session table, because its sessions may use the pool's new range";
+            case NEW_RANGE ->
+                last.bng().isEmpty()
+                        ? "until the pool's BNGs have reported, because their sessions may use its new range"
+                        : "until the BNG's next session table, because its sessions may use the pool's new range";
             case SESSION_TABLES -> "until two session tables show that no session uses " + them;
             case CLAIM -> "until the BNG shows that no session uses " + them;
             case SUSPECT -> until + ", because a session may still use " + them + " (" + causeName(last) + ")";
@@ -164,7 +167,7 @@ public record AddressStatusText(PoolDirectory directory, Scope scope, Predicate<
                         ? ""
                         : Remedy.nexus("pool release-suspects").operand(id).text();
             case DECLINE -> Remedy.nexus("pool release-declined").operand(id).text();
-            case NEW_RANGE -> bng.isEmpty() ? "" : TableWaitStatus.waiveCommand(id, bng);
+            case NEW_RANGE -> bng.isEmpty() ? TableWaitStatus.resumeCommand(id) : TableWaitStatus.waiveCommand(id, bng);
             case SESSION_TABLES ->
                 bng.isEmpty()
                         ? ""

@@ -9,13 +9,15 @@ import io.nexus.server.service.directory.PoolDirectory;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.AwaitedTablesRow;
 import io.nexus.statemachine.rows.AwaitedTablesRow.Awaited;
+import io.nexus.statemachine.rows.AwaitedTablesRow.ReportWait;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Describes to the operator why the addresses that a pool has gained are not given out yet: a BNG has listed sessions among
- * them, so they wait for its next table. Reads only memory.
+ * them, or lost writes may have allocated them. Reads only memory.
  */
 public final class TableWaitStatus {
     private static final int LISTED_MAX = 100;
@@ -26,7 +28,7 @@ public final class TableWaitStatus {
     /** Returns null if no address of the pool waits. A limited caller gets only the names of the BNGs with its own scope. */
     public static @Nullable TableWait of(PoolEntry pool, PoolDirectory pools, Scope scope) {
         AwaitedTablesRow row = pools.awaitedTables(pool.instance());
-        if (row.bngs().isEmpty()) {
+        if (row.units().isEmpty()) {
             return null;
         }
         List<String> names = row.bngs().stream()
@@ -38,16 +40,39 @@ public final class TableWaitStatus {
         long addresses = row.units().stream()
                 .mapToLong(range -> range.last() - range.first() + 1)
                 .sum();
+        ReportWait reports = row.reports();
+        String subject = addresses == 1 ? "1 new address waits" : addresses + " new addresses wait";
         return TableWait.newBuilder()
                 .setAddresses(addresses)
                 .setSinceMs(row.bngs().stream()
                         .mapToLong(Awaited::sinceMillis)
-                        .min()
-                        .orElseThrow())
+                        .reduce(reports == null ? Long.MAX_VALUE : reports.sinceMillis(), Math::min))
                 .addAllBngs(names)
-                .setSummary((addresses == 1 ? "1 new address waits" : addresses + " new addresses wait")
-                        + " for the session table of " + describe(names) + ", whose sessions may use some of them.")
+                .setSummary(
+                        reports == null
+                                ? subject + " for the session table of " + describe(names)
+                                        + ", whose sessions may use some of them."
+                                : subject + describe(reports, pool))
                 .build();
+    }
+
+    private static String describe(ReportWait wait, PoolEntry pool) {
+        long untilMillis = Math.max(wait.radiusUntilMillis(), wait.apiUntilMillis());
+        return " until the pool's BNGs have reported, because lost writes may have allocated them. "
+                + (untilMillis == 0
+                        ? "No BNG has used the pool since. "
+                        : "That takes until about " + Instant.ofEpochSecond(untilMillis / 1_000)
+                                + ", if the BNGs report. ")
+                + "If the addresses have never been in use, run `"
+                + resumeCommand(pool.spec().id()) + "`.";
+    }
+
+    /** Returns the command with which an operator vouches for the addresses of a pool. */
+    public static String resumeCommand(String poolId) {
+        return Remedy.nexus("pool resume")
+                .operand(poolId)
+                .option("--accept-risk")
+                .text();
     }
 
     /** Returns a text such as "BNG bng-1", for the names of a {@link TableWait}. */

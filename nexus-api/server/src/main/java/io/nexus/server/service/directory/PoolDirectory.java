@@ -58,6 +58,11 @@ public interface PoolDirectory {
     /** Returns all pools of the catalogue, ordered by id. */
     List<PoolEntry> all();
 
+    /** Returns whether the cluster has no pool at all, whatever the caller's scope. */
+    default boolean isClusterEmpty() {
+        return all().isEmpty();
+    }
+
     /**
      * Returns whether the segment has a pool that passes the filter. A pool counts while the catalogue lists it, and
      * also while it is open in the local replica of its segment. The call may visit every pool.
@@ -112,7 +117,14 @@ public interface PoolDirectory {
         return null;
     }
 
-    /** Returns the BNGs for whose tables the pool's new addresses wait. */
+    /** Returns whether any pool has yet to return to its usual order after lost writes, whatever the caller's scope. */
+    default boolean distrustsAnyPool() {
+        return all().stream()
+                .map(pool -> learning(pool.instance()))
+                .anyMatch(row -> row != null && row.phase() != LearningRow.Phase.OVER);
+    }
+
+    /** Returns the pool's addresses that wait for BNGs or for an operator. */
     default AwaitedTablesRow awaitedTables(int instance) {
         return AwaitedTablesRow.NONE;
     }

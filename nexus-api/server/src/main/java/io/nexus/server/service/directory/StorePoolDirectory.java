@@ -192,6 +192,11 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     }
 
     @Override
+    public boolean isClusterEmpty() {
+        return sortedById.isEmpty();
+    }
+
+    @Override
     public boolean hasPool(int segment, Predicate<PoolEntry> filter) {
         Predicate<PoolEntry> matches = pool -> pool.segment() == segment && filter.test(pool);
         // Either entry of a pool can be the newer one.

@@ -501,6 +501,9 @@ public final class UnitReader {
         if (wait == null) {
             return "";
         }
+        if (directory.awaitedTables(pool.instance()).reports() != null) {
+            return "; new in the pool after lost writes, and given out only once the pool's BNGs have reported";
+        }
         List<String> bngs = wait.getBngsList();
         return "; new in the pool, and given out only after the next session table of " + TableWaitStatus.describe(bngs)
                 + ", which may use it"

@@ -2,10 +2,12 @@ package io.nexus.server.service.lookup;
 
 import static io.nexus.cluster.common.concurrent.Futures.guarded;
 
+import com.google.common.base.Throwables;
 import io.nexus.cluster.error.Problem;
 import io.nexus.cluster.metrics.LatencyHistogram;
 import io.nexus.cluster.metrics.Meters;
 import io.nexus.cluster.metrics.MetricNames;
+import io.nexus.crdt.Token;
 import io.nexus.server.service.AllocationView;
 import io.nexus.server.service.DryRunResult;
 import io.nexus.server.service.RequestValidator;
@@ -21,6 +23,7 @@ import io.nexus.server.service.history.UnitReader;
 import io.nexus.server.service.history.UnitView;
 import io.nexus.server.service.read.LookupResult;
 import io.nexus.server.service.read.ReadPosition;
+import io.nexus.server.service.read.UnreachedTokenException;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Parsed;
@@ -46,6 +49,12 @@ public final class LookupService {
     private final PoolGroupLookups groupLookups;
     private final String selfId;
     private final LatencyHistogram duration;
+    private volatile TokenListener tokenListener = (token, poolId, context) -> CompletableFuture.completedFuture(null);
+
+    /** Learns of each token whose write the leader lacks. The lookup fails once the returned future has completed. */
+    public interface TokenListener {
+        CompletableFuture<?> unreached(Token token, @Nullable String poolId, CallContext context);
+    }
 
     /**
      * Creates the service.
@@ -57,6 +66,18 @@ public final class LookupService {
         this.groupLookups = new PoolGroupLookups(lookups);
         this.selfId = selfId;
         this.duration = meters.histogram(MetricNames.LOOKUP_DURATION);
+    }
+
+    public void onUnreachedToken(TokenListener listener) {
+        tokenListener = listener;
+    }
+
+    private <T> CompletableFuture<T> reportingToken(
+            CompletableFuture<T> lookup, @Nullable String poolId, CallContext context) {
+        return lookup.exceptionallyCompose(thrown -> Throwables.getRootCause(thrown)
+                        instanceof UnreachedTokenException unreached
+                ? tokenListener.unreached(unreached.token(), poolId, context).thenCompose(done -> lookup)
+                : lookup);
     }
 
     /**
@@ -102,7 +123,7 @@ public final class LookupService {
                                 isRestoring,
                                 context)
                         .requestedAs(subscriber));
-        return duration.recordWhenDone(startNanos, lookup);
+        return duration.recordWhenDone(startNanos, reportingToken(lookup, poolId, context));
     }
 
     /**
@@ -146,7 +167,7 @@ public final class LookupService {
                     }
                     return toResponse(result, isRestoring, context);
                 });
-        return duration.recordWhenDone(startNanos, lookup);
+        return duration.recordWhenDone(startNanos, reportingToken(lookup, null, context));
     }
 
     /** Runs a task that makes many lookups; see {@link Lookups#runBatch}. */

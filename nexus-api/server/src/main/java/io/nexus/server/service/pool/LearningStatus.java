@@ -83,7 +83,31 @@ public final class LearningStatus {
                     + ") may be outdated. Restate it with `nexus pool share --old`, and run `nexus pool resume`"
                     + (hasLearned ? "." : " after the wait.");
         }
-        return status.setSummary(summary).build();
+        if (row.isFull()) {
+            summary += " It does not resume by itself, because it can follow only " + LearningRow.FOLLOWED_MAX
+                    + " BNGs. Run `nexus pool resume` once all its BNGs have reported.";
+        } else if (row.phase() != Phase.LEARNING
+                && !pools.awaitedTables(pool.instance()).unconfirmed().isEmpty()) {
+            summary += " A request without a BNG must name its address until `nexus pool resume`.";
+        }
+        return status.setSummary((row.phase() == Phase.AVOIDING ? "" : evidence(row)) + summary)
+                .build();
+    }
+
+    /** Returns a sentence and a space that name the proof of the loss, or nothing if an operator has reported the loss. */
+    public static String evidence(LearningRow row) {
+        String proof = switch (row.loss().cause()) {
+            case UNSTATED, OPERATOR -> "";
+            case CLASS ->
+                "an accounting packet had a Class attribute whose lease this cluster has granted and forgotten";
+            case TOKEN ->
+                "a lookup had the consistency token of a write that this cluster has acknowledged and forgotten";
+            case DISKS -> "a node found that the disks of most nodes were rolled back";
+        };
+        return proof.isEmpty()
+                ? ""
+                : "Writes were lost: at " + Instant.ofEpochSecond(row.loss().endedMillis() / 1_000) + ", " + proof
+                        + ". ";
     }
 
     /**

@@ -11,6 +11,7 @@ import io.nexus.server.service.access.CallContext;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.SyncCommand;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import java.util.List;
@@ -99,7 +100,11 @@ public final class PoolCommands {
 
     private CompletableFuture<Outcome> submitOpen(PoolEntry pool, CallContext context) {
         List<SyncCommand.Lister> listers = context.directory().listersOf(pool.spec());
-        Command open = listers.isEmpty() ? new Command.OpenPool(pool) : new SyncCommand.OpenPoolAwaiting(pool, listers);
+        boolean isAfterLoss = router.featureLevel() >= FeatureLevel.LEVEL_6
+                && context.directory().distrustsAnyPool();
+        Command open = listers.isEmpty() && !isAfterLoss
+                ? new Command.OpenPool(pool)
+                : new SyncCommand.OpenPoolAwaiting(pool, listers, isAfterLoss);
         return router.submit(pool.segment(), context.ids().next(), open, context)
                 .thenApply(result -> {
                     if (!(result.outcome() instanceof Outcome.Rejected)) {

@@ -16,6 +16,7 @@ import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.Ids;
+import io.nexus.statemachine.model.LossCause;
 import io.nexus.statemachine.rows.LearningRow;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -69,7 +70,12 @@ public final class PoolRepairService {
         return switch (request.getAction()) {
             case "learn" ->
                 instance -> new LearningCommand.Begin(
-                        instance, commandId, waitMillis, 0, lostSince(pools.learning(instance)));
+                        instance,
+                        commandId,
+                        waitMillis,
+                        0,
+                        lostSince(pools.learning(instance)),
+                        LossCause.ofOperator(router.featureLevel()));
             case "resume" -> instance -> new LearningCommand.End(instance, false);
             case "waive" -> instance -> new SyncCommand.Waive(instance, bng);
             case "complete" -> instance -> new LearningCommand.End(instance, true);

@@ -51,14 +51,15 @@ public final class ConsistencyTokenValidator {
             throw writeLost(token);
         }
         if (result.incarnation() >= token.incarnation()) {
-            throw Problem.field(
+            throw new UnreachedTokenException(
+                    Problem.field(
                             "token",
                             "The token names write %d of segment %d, but the leader has only reached write %d. Use a"
                                     + " token that this cluster issued.",
                             token.seq(),
                             token.stream(),
-                            result.seq())
-                    .exception();
+                            result.seq()),
+                    token);
         }
         throw Problem.retry(
                         Reason.STALE_READ,

@@ -1,10 +1,15 @@
 package io.nexus.cluster.membership.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.v1.AllocateRequest;
+import io.nexus.api.v1.AllocateResponse;
+import io.nexus.api.v1.Consistency;
 import io.nexus.api.v1.CreatePoolRequest;
+import io.nexus.api.v1.ListPoolsRequest;
+import io.nexus.api.v1.LookupRequest;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cluster.membership.identity.DiskMarks;
 import io.nexus.cluster.membership.identity.IdentityFile;
@@ -99,6 +104,9 @@ final class OldImageIntegrationTest {
                     .atMost(LONG)
                     .until(() -> !nodes.fatalities().isEmpty());
             nodes.stop(VICTIM);
+            Awaitility.await("the pool knows of its loss")
+                    .atMost(LONG)
+                    .until(() -> lostWrites(nodes).contains("disks of most nodes"));
             assertThat(allocate(nodes, "since")).isEqualTo(since);
 
             delete(disk(VICTIM));
@@ -111,6 +119,48 @@ final class OldImageIntegrationTest {
                     .asString()
                     .startsWith("node " + VICTIM)
                     .contains("This node refuses to run", "node-0, node-1", "docs/operations/disaster-recovery.md");
+        }
+    }
+
+    @Test
+    void oldImageOfTheOnlyNode_learnsFromTheTokenOfALostWrite() throws IOException {
+        Path image = dir.resolve("image");
+        try (LocalNodes nodes = new LocalNodes(1, dir)) {
+            createPool(nodes);
+            allocate(nodes, "before");
+            nodes.stop(0);
+            copy(disk(0), image);
+            nodes.start(0);
+            nodes.awaitReady();
+            String token = "";
+            for (int i = 0; i < 20; i++) {
+                token = allocation(nodes, "lost" + i).getToken();
+            }
+            nodes.stop(0);
+            putBack(image, disk(0));
+            nodes.start(0);
+            nodes.awaitReady();
+            LookupRequest lookup = LookupRequest.newBuilder()
+                    .setSubscriberId("lost19")
+                    .setConsistency(Consistency.newBuilder().setToken(token))
+                    .build();
+
+            try (NexusClient client = new NexusClient(nodes.grpcAddresses(), Duration.ofSeconds(30))) {
+                assertThatThrownBy(() -> client.lookupBySubscriber(lookup).join())
+                        .hasMessageContaining("has only reached write");
+            }
+
+            assertThat(lostWrites(nodes)).contains("consistency token");
+        }
+    }
+
+    private static String lostWrites(LocalNodes nodes) {
+        try (NexusClient client = new NexusClient(nodes.grpcAddresses(), Duration.ofSeconds(30))) {
+            return client.listPools(ListPoolsRequest.getDefaultInstance())
+                    .join()
+                    .getPools(0)
+                    .getLearning()
+                    .getSummary();
         }
     }
 
@@ -155,13 +205,16 @@ final class OldImageIntegrationTest {
     }
 
     private static String allocate(LocalNodes nodes, String subscriber) {
+        return allocation(nodes, subscriber).getIp();
+    }
+
+    private static AllocateResponse allocation(LocalNodes nodes, String subscriber) {
         try (NexusClient client = new NexusClient(nodes.grpcAddresses(), Duration.ofSeconds(30))) {
             return client.allocate(AllocateRequest.newBuilder()
                             .setPoolId("homes")
                             .setSubscriberId(subscriber)
                             .build())
-                    .join()
-                    .getIp();
+                    .join();
         }
     }
 

@@ -14,13 +14,16 @@ import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.AllocateResponse;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.CreatePoolRequest;
+import io.nexus.api.v1.ListPoolsRequest;
 import io.nexus.api.v1.LookupResponse;
+import io.nexus.api.v1.PoolServiceGrpc;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.RecoverEvent;
 import io.nexus.api.v1.RecoverRequest;
 import io.nexus.api.v1.RecoveryResult;
 import io.nexus.api.v1.RecoveryServiceGrpc;
 import io.nexus.api.v1.RenewRequest;
+import io.nexus.api.v1.RepairPoolRequest;
 import io.nexus.api.v1.SegmentSurvey;
 import io.nexus.api.v1.SurveyedCopy;
 import io.nexus.server.local.LocalNodes;
@@ -167,11 +170,17 @@ final class RecoveryIntegrationTest {
         List<String> survivors = SURVIVORS.stream().map(nodes::grpcAddress).toList();
         Map<String, String> after = new HashMap<>();
         try (NexusClient client = new NexusClient(survivors, TIMEOUT)) {
+            assertThat(client.listPools(ListPoolsRequest.getDefaultInstance())
+                            .join()
+                            .getPoolsList())
+                    .isNotEmpty()
+                    .allSatisfy(pool -> resume(client, pool.getSpec().getId()));
             allocate(client, after, 0, 2 * SUBSCRIBERS);
             client.createPool(CreatePoolRequest.newBuilder()
                             .setSpec(PoolSpec.newBuilder().setId("new").setCidr("100.127.0.0/24"))
                             .build())
                     .join();
+            resume(client, "new");
             assertThat(allocate(client, "new", "s-new").getIp()).startsWith("100.127.0.");
         }
         assertThat(after).containsAllEntriesOf(seen);
@@ -282,6 +291,17 @@ final class RecoveryIntegrationTest {
         } finally {
             channel.shutdownNow();
         }
+    }
+
+    /** After lost writes, a pool chooses addresses for a client without a BNG only on the operator's word. */
+    static void resume(NexusClient client, String pool) {
+        client.ask(
+                        PoolServiceGrpc.getRepairPoolMethod(),
+                        RepairPoolRequest.newBuilder()
+                                .setPoolId(pool)
+                                .setAction("resume")
+                                .build())
+                .join();
     }
 
     private static void wipe(Path directory) throws IOException {

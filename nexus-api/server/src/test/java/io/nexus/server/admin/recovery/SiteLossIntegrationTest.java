@@ -58,6 +58,7 @@ final class SiteLossIntegrationTest {
                     .until(() -> RecoveryIntegrationTest.recover(nodes, 4, execute).stream()
                             .anyMatch(RecoverEvent::hasResult));
             allocate(small, "bob");
+            RecoveryIntegrationTest.resume(small, "p");
 
             for (int node : List.of(0, 1, 2)) {
                 nodes.start(node);

@@ -102,7 +102,7 @@ public final class RadiusLine {
         return given.getOrDefault("Delegated-IPv6-Prefix", "");
     }
 
-    String classValue() {
+    public String classValue() {
         return classValue;
     }
 

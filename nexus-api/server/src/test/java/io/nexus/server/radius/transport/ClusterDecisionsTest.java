@@ -128,6 +128,19 @@ class ClusterDecisionsTest {
     }
 
     @Test
+    void clusterWithoutAnyPool_answersNoSubscriber_butStillPassesAnAdministrator() {
+        List.of("homes", "homes-", "homes-north")
+                .forEach(id -> cluster.pools
+                        .delete(id, Idempotency.NONE, LocalCluster.deadline())
+                        .join());
+        client = UdpCaller.client(List.of(), "", "", "");
+
+        assertSilent(Reason.STALE_READ, login("User-Name=jane"));
+        assertSilent(Reason.STALE_READ, login("User-Name=jane@isp.example"));
+        assertThat(login("User-Name=root", "Service-Type=Administrative-User")).isCompleted();
+    }
+
+    @Test
     void learningPool_rejectsANewLogin_butNoSessionThatMayBeRunning() {
         PoolEntry pool = cluster.directory.byId("homes");
         cluster.router
