@@ -108,7 +108,7 @@ final class Answers {
         assertThat(answers).as("recorded answers").isNotEmpty();
         List<String> differences = new ArrayList<>();
         for (JsonNode answer : answers) {
-            JsonNode recorded = withCorrectedInterval(answer);
+            JsonNode recorded = withoutStartOfListedSession(withCorrectedInterval(answer));
             String request = requestOf(recorded);
             ObjectNode current = ask(caller, request);
             if (!recorded.at("/body/0/asked").isEmpty()
@@ -138,6 +138,17 @@ final class Answers {
     private static JsonNode withCorrectedInterval(JsonNode recorded) {
         if (recorded.at("/body/0/reply:Acct-Interim-Interval/value") instanceof ArrayNode seconds) {
             seconds.set(0, Long.toString(Math.min(seconds.get(0).asLong(), 1_200)));
+        }
+        return recorded;
+    }
+
+    /** Up to version 0.5.0, the warning about a session that only a table has shown began at the time of the table. */
+    private static JsonNode withoutStartOfListedSession(JsonNode recorded) {
+        for (JsonNode warning : recorded.at("/body/0/warnings")) {
+            if (warning.path("kind").asText().equals("SUSPECT")
+                    && warning.path("pool_id").asText().equals("listed")) {
+                ((ObjectNode) warning).remove("from");
+            }
         }
         return recorded;
     }
