@@ -202,6 +202,26 @@ final class SessionCodecTest {
     }
 
     @Test
+    void rowWithARollbackWait_needsFeatureLevelSix() {
+        AccountingSession login = USAGE.sessions().get(1).withTiming(SessionTiming.ofLogin(LINE, 5));
+        AllocationRow row = PLAIN.withUsage(new LeaseUsage(BINDING, List.of(login)), 0, 0);
+
+        assertThat(HEX.formatHex(row.encode())).endsWith("80" + "00000400" + LINE_BYTES + "05");
+        assertThat(AllocationRow.decode(row.encode()).usage()).isEqualTo(row.usage());
+        assertThat(row.usage().requiredFeatureLevel()).isEqualTo(FeatureLevel.LEVEL_6);
+    }
+
+    @Test
+    void limitsOfLevelSix_sayWhetherTheSilenceLimitIsConfigured() {
+        ExpiryLimits configured = new ExpiryLimits(1, 2, FeatureLevel.LEVEL_6, false, true);
+
+        assertBytes(new ExpiryCommand.SetLimits(configured), "b401020001");
+        assertBytes(new ExpiryCommand.SetLimits(new ExpiryLimits(1, 2, FeatureLevel.LEVEL_6, true)), "b401020100");
+        assertThat(configured.at(FeatureLevel.LEVEL_5, false))
+                .isEqualTo(new ExpiryLimits(1, 2, FeatureLevel.LEVEL_5, false));
+    }
+
+    @Test
     void rowWithClaims_needsFeatureLevelFour() {
         assertThat(restore(PLAIN.withClaims(new Claims(List.of(), 1, true))).requiredFeatureLevel())
                 .isEqualTo(FeatureLevel.LEVEL_4);

@@ -33,6 +33,7 @@ public final class CommandLogGenerator {
         ReportScenarios.logs().forEach(logs::add);
         TimingScenarios.logs().forEach(logs::add);
         SuspectScenarios.logs().forEach(logs::add);
+        WithholdingScenarios.logs().forEach(logs::add);
         StaticScenarios.logs().forEach(logs::add);
         LearningScenarios.logs().forEach(logs::add);
         RestoreScenarios.logs().forEach(logs::add);

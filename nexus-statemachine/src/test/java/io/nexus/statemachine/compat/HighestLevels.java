@@ -40,9 +40,9 @@ public final class HighestLevels {
 
     private HighestLevels() {}
 
-    /** Returns the command that selects the newest expiry rules. */
+    /** Returns the command that selects the newest expiry rules, for an operator who has set the silence limit. */
     public static Command setLimits(long silenceMillis, long graceMillis, boolean isSuspended) {
-        return new ExpiryCommand.SetLimits(new ExpiryLimits(silenceMillis, graceMillis).at(EXPIRY, isSuspended));
+        return new ExpiryCommand.SetLimits(new ExpiryLimits(silenceMillis, graceMillis, EXPIRY, isSuspended, true));
     }
 
     private static int acceptedBy(IntConsumer constructor) {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.statemachine.codec.MalformedBytesException;
+import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.rows.FormerRow.Kind;
 import java.util.Arrays;
@@ -35,6 +37,22 @@ class FormerRowTest {
                 assertThat(UnitRow.isAllocation(row.encode())).isFalse();
             }
         }
+    }
+
+    @Test
+    void withholding_setsAFlagOfTheSuspicion_andIsAppendedToIt() {
+        AllocationRow lease =
+                new AllocationRowBuilder(AllocType.SESSION, 1, 0, 0, 0, Identity.of("u"), new byte[0], 1, 1, 9).build();
+        Suspicion suspicion = new Suspicion(Suspicion.Cause.MISSING_REPORTS, Bng.named("b"), lease, 4, 5, true, 6);
+        FormerRow suspect = row(Kind.YIELDING, lease.holder()).withSuspicion(suspicion);
+        FormerRow withheld = suspect.withSuspicion(suspicion.with(new Withholding(7, 8, 9)));
+
+        assertThat(HexFormat.of().formatHex(suspect.encode())).endsWith("04050106");
+        assertThat(HexFormat.of().formatHex(withheld.encode())).endsWith("04050306" + "070809");
+        FormerRow decoded = FormerRow.decode(withheld.encode());
+        assertThat(decoded.withholding()).isEqualTo(new Withholding(7, 8, 9));
+        assertThat(decoded.encode()).isEqualTo(withheld.encode());
+        assertThat(FormerRow.decode(suspect.encode()).withholding()).isNull();
     }
 
     @Test
