@@ -32,7 +32,7 @@ public final class ClaimSegment {
     /** The pool's lease time, in seconds. */
     public static final int TTL = 120;
 
-    /** {@code silent_bng_max}, in seconds. */
+    /** {@code silent_bng_max}, in seconds, which the operator has set. */
     public static final int SILENCE = 3_600;
 
     public final TestSegment segment;
@@ -57,8 +57,8 @@ public final class ClaimSegment {
     private ClaimSegment(TestSegment segment, PoolSpec pool, int featureLevel) {
         this.segment = segment;
         segment.with(POOL, pool);
-        segment.accepted(
-                new ExpiryCommand.SetLimits(new ExpiryLimits(SILENCE * 1_000L, 60_000).at(featureLevel, false)));
+        segment.accepted(new ExpiryCommand.SetLimits(
+                new ExpiryLimits(SILENCE * 1_000L, 60_000, FeatureLevel.HIGHEST, false, true).at(featureLevel, false)));
     }
 
     /** Returns a pool in which every address of the network can be allocated. */

@@ -108,7 +108,7 @@ final class EngineValidator {
                     .as("one right for each owner and pool: %s", left.holder())
                     .isTrue();
         }
-        boolean isDue = engine.expiry().contains(pool.instance(), unit, pool.isSealed() ? 0 : left.freeAtMillis())
+        boolean isDue = engine.expiry().contains(pool.instance(), unit, pool.isSealed() ? 0 : left.dueAtMillis())
                 || engine.expiry().contains(pool.instance(), unit, ExpiryIndex.AT_ONCE);
         boolean mayStay = pool.terms().policy() == AllocPolicy.LRU && left.kind() != FormerRow.Kind.DECLINED;
         assertThat(isDue || mayStay).as("end of what is left of unit %d", unit).isTrue();

@@ -120,8 +120,8 @@ public record TestBng(TestSegment segment, String gateway, long process, long te
         segment.rows.scan(RowKeys.allOf(RowKeys.POOL), (key, value) -> {
             pools.add(RowKeys.instance(key));
         });
-        return (Outcome.Synchronized)
-                segment.apply(new SyncCommand.Call(gateway, tenant, process, pools, page, level()));
+        return (Outcome.Synchronized) segment.apply(
+                new SyncCommand.Call(gateway, tenant, process, pools, page, Math.min(level(), FeatureLevel.LEVEL_5)));
     }
 
     /** Returns a token that follows all requests so far. */

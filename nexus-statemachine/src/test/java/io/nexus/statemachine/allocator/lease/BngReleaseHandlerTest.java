@@ -80,7 +80,7 @@ final class BngReleaseHandlerTest {
 
     /** The reservation is for the device, which another subscriber id has used so far. */
     @Test
-    void reservedAddressThatAnUnfinishedReleaseHasFreed_isGranted() {
+    void reservedAddressThatAnUnfinishedReleaseHasFreed_isGrantedAfterTheDeadline() {
         byte[] mac = {2, 0, 0, 0, 0, 1};
         Prefix reserved = ClaimSegment.address(9);
         allocate(4);
@@ -88,10 +88,12 @@ final class BngReleaseHandlerTest {
         segment.accepted(new Command.Allocate(POOL, Identity.of("ann"), mac, null, null, 0, bng.attachment()));
         segment.accepted(release);
 
-        Allocation bob =
-                segment.allocation(new Command.Allocate(POOL, Identity.of("bob"), mac, null, null, 0, Attachment.NONE));
+        Command bob = new Command.Allocate(POOL, Identity.of("bob"), mac, null, null, 0, Attachment.NONE);
 
-        assertThat(bob.prefix()).isEqualTo(reserved);
+        assertThat(segment.allocation(bob).prefix()).isNotEqualTo(reserved);
+        segment.pass(TTL + 2);
+        Command cy = new Command.Allocate(POOL, Identity.of("cy"), mac, null, null, 0, Attachment.NONE);
+        assertThat(segment.allocation(cy).prefix()).isEqualTo(reserved);
     }
 
     private Command request(String subscriber) {

@@ -227,8 +227,7 @@ final class ReleasesWithoutIdTest {
     @Test
     void releaseOfAConfirmedOffer_leavesTheAddressSuspect_ifAFullPoolHasJustTakenItFromAReleasedSession() {
         Allocation running = first.allocate("ann");
-        pool.fill();
-        pool.releaseByOperator(running);
+        makeLastResort(running);
         Allocation bob = confirm(second, second.offer("bob"));
         assertThat(bob.prefix()).isEqualTo(running.prefix());
 
@@ -251,10 +250,9 @@ final class ReleasesWithoutIdTest {
     }
 
     @Test
-    void release_leavesTheAddressSuspect_ifAFullPoolHasJustTakenTheAddressFromAReleasedSession() {
+    void release_provesTheEnd_ifAFullPoolHasTakenTheAddressAfterTheDeadlineOfAReleasedSession() {
         Allocation running = first.allocate("ann");
-        pool.fill();
-        pool.releaseByOperator(running);
+        makeLastResort(running);
         Allocation bob = second.allocate("bob");
         assertThat(bob.prefix()).isEqualTo(running.prefix());
 
@@ -262,7 +260,7 @@ final class ReleasesWithoutIdTest {
         Allocation redial = second.allocate("bob");
         release(redial, redial.generation());
 
-        assertThat(cause(running)).isEqualTo(Cause.UNPROVEN_RELEASE);
+        assertThat(pool.isSuspect(running)).isFalse();
     }
 
     @Test
@@ -273,6 +271,23 @@ final class ReleasesWithoutIdTest {
         release(ann, ann.generation());
 
         assertThat(cause(ann)).isEqualTo(Cause.RELEASED);
+    }
+
+    /** Fills the pool, releases the lease, and waits until its address is no longer withheld. */
+    private void makeLastResort(Allocation lease) {
+        for (int unit = 1; unit < 4; unit++) {
+            pool.segment.accepted(new Command.Allocate(
+                    POOL,
+                    Identity.of("static-" + unit),
+                    TestSegment.NO_MAC,
+                    null,
+                    AllocType.PERMANENT,
+                    0,
+                    Attachment.NONE));
+        }
+        pool.releaseByOperator(lease);
+        assertThat(pool.fill()).isEmpty();
+        pool.run(TTL + 2);
     }
 
     private static Allocation confirm(TestBng bng, Allocation offer) {
