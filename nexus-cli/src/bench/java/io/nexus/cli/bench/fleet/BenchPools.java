@@ -3,7 +3,9 @@ package io.nexus.cli.bench.fleet;
 import io.nexus.api.client.NexusClientException;
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.Pool;
+import io.nexus.api.v1.PoolServiceGrpc;
 import io.nexus.api.v1.PoolSpec;
+import io.nexus.api.v1.RepairPoolRequest;
 import io.nexus.cli.bench.verify.PoolLedger;
 import io.nexus.cli.bench.verify.Verification;
 import io.nexus.cli.common.CommandException;
@@ -151,6 +153,14 @@ public final class BenchPools {
         List<String> notes = new ArrayList<>();
         for (PoolLedger ledger : ledgers) {
             try {
+                // The release of a whole BNG withholds its addresses for sessions, of which a benchmark has none.
+                RepairPoolRequest vouch = RepairPoolRequest.newBuilder()
+                        .setPoolId(ledger.pool())
+                        .setAction("release_suspects")
+                        .build();
+                Fleet.await(() -> fleet.admin()
+                        .ask(PoolServiceGrpc.getRepairPoolMethod(), vouch)
+                        .join());
                 Fleet.await(() -> fleet.admin().deletePool(ledger.pool()).join());
             } catch (NexusClientException e) {
                 notes.add("Pool " + ledger.pool() + " could not be deleted: " + e.getMessage());
