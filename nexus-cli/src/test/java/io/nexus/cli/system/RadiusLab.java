@@ -8,8 +8,10 @@ import io.nexus.api.client.ReadAt;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.Isp;
+import io.nexus.api.v1.PoolServiceGrpc;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.PutIspRequest;
+import io.nexus.api.v1.RepairPoolRequest;
 import io.nexus.cli.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -220,6 +222,19 @@ final class RadiusLab implements AutoCloseable {
                     .with(RadiusLine.POOLS, id)
                     .with(RadiusLine.NAS_NAME, "bng-" + number + "-" + bng)
                     .with(RadiusLine.NAS_ADDRESS, "198.18." + number + "." + bng);
+        }
+
+        /** Requires that the address of a line whose BNG has restarted goes to others only once an operator has vouched for it. */
+        void assertWithheldUntilReleased(RadiusLine ended, RadiusLine... online) {
+            assertUsedOnlyBy(Stream.concat(Stream.of(ended), Stream.of(online)).toArray(RadiusLine[]::new));
+            nexus.ask(
+                            PoolServiceGrpc.getRepairPoolMethod(),
+                            RepairPoolRequest.newBuilder()
+                                    .setPoolId(id)
+                                    .setAction("release_suspects")
+                                    .build())
+                    .join();
+            assertUsedOnlyBy(online);
         }
 
         /**

@@ -201,7 +201,7 @@ abstract class RadiusSessionCases {
 
         restartUntilFreed(ended, NAS_NAME, NAS_ADDRESS);
 
-        pool.assertUsedOnlyBy(kept);
+        pool.assertWithheldUntilReleased(ended, kept);
     }
 
     @Test
@@ -212,7 +212,7 @@ abstract class RadiusSessionCases {
 
         restartUntilFreed(ended, NAS_ADDRESS);
 
-        pool.assertUsedOnlyBy(kept);
+        pool.assertWithheldUntilReleased(ended, kept);
     }
 
     /** Reports without a Class show that the name is the same in the Access-Request and in accounting. */

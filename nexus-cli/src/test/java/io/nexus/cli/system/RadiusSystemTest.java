@@ -290,7 +290,7 @@ class RadiusSystemTest extends RadiusSessionCases {
 
         restartUntilFreed(ended, RadiusLine.NAS_NAME);
 
-        pool.assertUsedOnlyBy(kept);
+        pool.assertWithheldUntilReleased(ended, kept);
     }
 
     /** The server's zone has an ambiguous name, so the time must reach Nexus in Unix seconds. */

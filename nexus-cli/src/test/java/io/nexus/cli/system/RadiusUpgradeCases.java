@@ -167,7 +167,7 @@ abstract class RadiusUpgradeCases extends RadiusSessionCases {
     void restartOfABng_freesOldSessionsThatHaveReported() {
         restartUntilFreed(restarting.line.interim(), NAS_NAME, NAS_ADDRESS);
 
-        restarting.pool.assertUsedOnlyBy();
+        restarting.pool.assertWithheldUntilReleased(restarting.line);
     }
 
     @Override

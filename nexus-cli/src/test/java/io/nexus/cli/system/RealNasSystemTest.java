@@ -76,6 +76,10 @@ final class RealNasSystemTest {
                 .pollInterval(Duration.ofSeconds(2))
                 .atMost(Duration.ofMinutes(10))
                 .until(() -> !lab.holdersOf(abandoned).contains("cid"));
+        assertThat(lab.bng().logIn("stranger"))
+                .as("a login while the address is withheld")
+                .isFalse();
+        lab.run("pool", "release-suspects", "homes");
         lab.nas().connect("dan");
         lab.assertSessionsIntact();
     }
@@ -105,7 +109,7 @@ final class RealNasSystemTest {
     /** Of the pool's 29 addresses, 26 are in use. Six sessions are newer than the backup, in which some of their addresses have other holders. */
     @Test
     @Tag("release")
-    void restoreOfANearlyFullPool_admitsNewcomersWithinAMinuteOfTheSync() throws IOException {
+    void restoreOfANearlyFullPool_admitsNewcomersSoonAfterTheSync() throws IOException {
         lab.start(dir, PppoeNas.Server.PPPD, false);
         connectInTurn("old", 26);
         Path backup = dir.resolve("backup");
@@ -118,7 +122,8 @@ final class RealNasSystemTest {
         lab.syncNas();
         lab.nas().connect("fay", "gus");
 
-        assertThat(Duration.between(restored, Instant.now())).isLessThan(Duration.ofMinutes(1));
+        // The addresses that a single table lacks are withheld for 1.5 accounting intervals.
+        assertThat(Duration.between(restored, Instant.now())).isLessThan(Duration.ofSeconds(90 + 60));
         lab.fillPool();
         assertThat(lab.bng().sessions()).hasSize(1);
         lab.awaitInterimUpdates("lost0", "lost1", "lost2", "lost3", "lost4", "lost5");

@@ -53,20 +53,14 @@ final class TableTimerSystemTest {
         }
     }
 
-    /** Shows that the false packets of the other test do harm. */
+    /** Shows that the false Stops of the other test do harm. A false Accounting-On does none, as {@link WithheldAddressesSystemTest} shows. */
     @Test
-    void withoutTheTimer_falseAccountingCausesDuplicates() throws IOException {
+    void withoutTheTimer_falseStopsCauseDuplicates() throws IOException {
         fillPool();
 
         lab.falseAccounting().sendStops("old2", "old3", "old4", "old5");
         dialNewcomers(2);
         slowly("duplicates after the Stops").until(() -> lab.nas().duplicateCount() == 2);
-
-        // An Accounting-On alone does no harm, because the next Interim-Updates bring the leases back in time.
-        lab.falseAccounting().sendAccountingOn();
-        lab.nas().blockAccounting(true);
-        dialNewcomers(4);
-        slowly("more duplicates than the Stops explain").until(() -> lab.nas().duplicateCount() == 6);
     }
 
     @Test
