@@ -87,7 +87,7 @@ public class ListingMutationTest {
                     .findFirst();
         }
         List<String> lines = Files.readAllLines(SCRIPTS.resolve(script));
-        return Optional.ofNullable(catchThrowable(() -> PacketScript.play(script, lines)))
+        return Optional.ofNullable(catchThrowable(() -> PacketScript.play(script, lines, PacketScript.Variant.DEFAULT)))
                 .map(Throwable::getMessage)
                 .filter(message -> message.contains("expected POOL_EXHAUSTED, but got 10."));
     }

@@ -1,5 +1,6 @@
 package io.nexus.server.simulation;
 
+import io.nexus.statemachine.model.FeatureLevel;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Each line is a step. Its result must equal the text after the arrow, if it has one. Times are in seconds and may have a
  * fraction. The lists below show each key with its default. {@code [POOL...]} means the segments of these pools, or else all.
  *
+ * <p>A result such as {@code => POOL_EXHAUSTED (level 5: 10.0.0.2)} also names the wrong result of feature level 5. The script then
+ * runs at that level too, up to the first such step.
+ *
  * <h2>Configuration</h2>
  *
  * <pre>{@code
@@ -43,6 +47,9 @@ import org.jspecify.annotations.Nullable;
  *                             Defines or changes a session. "like" copies all keys but the id, and shares the other
  *                             session's Access-Accept until this one has its own.
  * login SESSION               => 10.0.0.2 2001:db8::/56, or a reason such as POOL_EXHAUSTED
+ * connect SESSION... KEY=VALUE...
+ *                             Defines sessions that have their own MAC addresses and echo Class, and sends each one's
+ *                             login and Start. => the distinct results of the logins
  * start|update|stop SESSION   => ok, a reason, or "uncommitted" if the node acknowledges a failed commit
  * accounting-on|accounting-off
  * resend PACKET               Sends an exact duplicate, apart from the keys of this step.
@@ -80,6 +87,20 @@ import org.jspecify.annotations.Nullable;
  * promise POOL BNG            => yes if the BNG's tables suffice for the promise of the reuse rule, or no
  * }</pre>
  *
+ * <h2>Requests of an operator or of billing</h2>
+ *
+ * <p>The result is the granted address, ok, or a reason.
+ *
+ * <pre>{@code
+ * allocate USER POOL [ip=ADDRESS] [imported]
+ * release USER POOL
+ * release-bng BNG
+ * release-suspects POOL
+ * exclude POOL [ADDRESS...]   Replaces the pool's exclusions.
+ * shrink POOL CIDR            Begins the shrink, or repeats it. => ok once it is complete, or else waiting
+ * delete POOL
+ * }</pre>
+ *
  * <h2>Faults and repairs</h2>
  *
  * <pre>{@code
@@ -111,24 +132,39 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 final class PacketScript implements AutoCloseable {
+    private final Variant variant;
     private final Map<String, Long> marks = new HashMap<>();
     private ScriptedCluster cluster;
     private ScriptedBngs bngs;
     private ScriptedQueries queries;
+    private ScriptedOperator operator;
     private boolean hasExpectation;
 
-    private PacketScript() {}
+    /** @param transport the default of the key "via" */
+    record Variant(int featureLevel, String transport) {
+        static final Variant DEFAULT = new Variant(FeatureLevel.HIGHEST, "http");
+    }
+
+    private PacketScript(Variant variant) {
+        this.variant = variant;
+    }
 
     /** Throws an AssertionError with the file and line of the first step that is invalid or has another result. */
-    static void play(String file, List<String> lines) {
+    static void play(String file, List<String> lines, Variant variant) {
         int number = 0;
-        try (PacketScript script = new PacketScript()) {
+        try (PacketScript script = new PacketScript(variant)) {
             for (String line : lines) {
                 number++;
                 String text = line.replaceFirst("#.*", "").strip();
-                if (!text.isEmpty()) {
-                    script.check(new ScriptStep(text));
+                if (text.isEmpty()) {
+                    continue;
                 }
+                ScriptStep step = new ScriptStep(text);
+                if (variant.featureLevel == FeatureLevel.LEVEL_5 && step.expectedAtLevel5() != null) {
+                    script.check(step, step.expectedAtLevel5());
+                    return;
+                }
+                script.check(step, step.expected());
             }
             script.finish();
         } catch (RuntimeException e) {
@@ -136,14 +172,14 @@ final class PacketScript implements AutoCloseable {
         }
     }
 
-    private void check(ScriptStep step) {
+    private void check(ScriptStep step, @Nullable String expected) {
         String actual = run(step);
         step.requireAllRead();
-        if (step.expected() != null) {
+        if (expected != null) {
             hasExpectation = true;
-            if (!step.expected().equals(actual)) {
+            if (!expected.equals(actual)) {
                 throw new IllegalStateException(
-                        "expected " + step.expected() + ", but got " + (actual == null ? "no result" : actual));
+                        "expected " + expected + ", but got " + (actual == null ? "no result" : actual));
             }
         }
     }
@@ -162,8 +198,9 @@ final class PacketScript implements AutoCloseable {
         String verb = step.word();
         if (cluster == null) {
             boolean hasOptions = verb.equals("cluster");
-            cluster = new ScriptedCluster(hasOptions ? step : new ScriptStep(""));
-            bngs = new ScriptedBngs(cluster);
+            cluster = new ScriptedCluster(hasOptions ? step : new ScriptStep(""), variant.featureLevel);
+            bngs = new ScriptedBngs(cluster, variant.transport);
+            operator = new ScriptedOperator(cluster);
             queries = new ScriptedQueries(cluster.simulated);
             if (hasOptions) {
                 return null;
@@ -171,6 +208,7 @@ final class PacketScript implements AutoCloseable {
         }
         return switch (verb) {
             case "login" -> bngs.login(step);
+            case "connect" -> bngs.connect(step);
             case "start" -> bngs.report("Start", step);
             case "update" -> bngs.report("Interim-Update", step);
             case "stop" -> bngs.report("Stop", step);
@@ -180,6 +218,13 @@ final class PacketScript implements AutoCloseable {
             case "answer" -> bngs.answer(step.word());
             case "wait" -> bngs.pass(ScriptStep.millis(step.word()), step);
             case "reply" -> bngs.replyAttribute(step.word(), step.word());
+            case "allocate" -> operator.allocate(step);
+            case "release" -> operator.release(step);
+            case "release-bng" -> operator.releaseBng(step.word());
+            case "release-suspects" -> operator.releaseSuspects(step);
+            case "exclude" -> operator.exclude(step);
+            case "shrink" -> operator.shrink(step);
+            case "delete" -> operator.delete(step);
             case "address" -> queries.address(step.word());
             case "sessions" -> queries.sessions(step.word());
             case "learning" -> queries.learning(cluster.pool(step.word()));

@@ -8,17 +8,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** One line of a {@link PacketScript}. Reading a word or a key removes it, so that whatever remains is unknown. */
 final class ScriptStep {
+    static final String LEVEL_5_MARK = "(level 5:";
+
     private final Deque<String> words = new ArrayDeque<>();
     private final Map<String, String> keys = new TreeMap<>();
     private final @Nullable String expected;
+    private final @Nullable String expectedAtLevel5;
 
     ScriptStep(String line) {
         String[] sides = line.replaceAll("\\s+", " ").split("=>", 2);
-        expected = sides.length == 2 ? sides[1].strip() : null;
+        String[] results =
+                sides.length == 2 ? sides[1].split(Pattern.quote(LEVEL_5_MARK) + "|\\)$", -1) : new String[0];
+        expected = results.length > 0 ? results[0].strip() : null;
+        expectedAtLevel5 = results.length > 1 ? results[1].strip() : null;
         for (String token : sides[0].strip().split(" ", -1)) {
             String[] pair = token.split("=", 2);
             if (pair.length == 1) {
@@ -32,6 +39,11 @@ final class ScriptStep {
     @Nullable
     String expected() {
         return expected;
+    }
+
+    @Nullable
+    String expectedAtLevel5() {
+        return expectedAtLevel5;
     }
 
     String word() {

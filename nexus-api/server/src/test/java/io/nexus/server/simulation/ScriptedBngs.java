@@ -19,10 +19,11 @@ final class ScriptedBngs {
             Set.of("ip", "prefix", "class", "bundle", "links", "age", "delay", "timestamp");
     private static final Set<String> RESTART_KEYS = Set.of("bng", "nas-ip", "delay", "timestamp");
     private static final int ANSWER_MILLIS_MAX = 60_000;
+    private static final int FIRST_GENERATED_MAC = 64;
 
     private final ScriptedCluster cluster;
     private final Map<String, String> defaults =
-            new HashMap<>(Map.of("bng", "bng1", "delay", "0", "node", "n1", "via", "http", "source", "203.0.113.1"));
+            new HashMap<>(Map.of("bng", "bng1", "delay", "0", "node", "n1", "source", "203.0.113.1"));
     private final Map<String, Session> sessions = new HashMap<>();
     private final Map<String, Request> requests = new HashMap<>();
     private final Map<String, CompletableFuture<String>> answers = new HashMap<>();
@@ -50,8 +51,9 @@ final class ScriptedBngs {
             Map<String, String> attributes,
             @Nullable Session login) {}
 
-    ScriptedBngs(ScriptedCluster cluster) {
+    ScriptedBngs(ScriptedCluster cluster, String transport) {
         this.cluster = cluster;
+        defaults.put("via", transport);
     }
 
     void setDefaults(ScriptStep step) {
@@ -68,6 +70,22 @@ final class ScriptedBngs {
             sessions.put(name, session);
         }
         session(name).keys.putAll(keysOf(step));
+    }
+
+    String connect(ScriptStep step) {
+        Map<String, String> keys = keysOf(step);
+        Set<String> results = new TreeSet<>();
+        for (String name : step.remainingWords()) {
+            if (!sessions.containsKey(name)) {
+                define(name, new ScriptStep("class=own mac=" + (FIRST_GENERATED_MAC + sessions.size())));
+            }
+            session(name).keys.putAll(keys);
+            results.add(login(new ScriptStep(name)));
+            if (!session(name).accept.isEmpty()) {
+                report("Start", new ScriptStep(name));
+            }
+        }
+        return String.join(" ", results);
     }
 
     @Nullable

@@ -53,8 +53,8 @@ final class ScriptedCluster implements AutoCloseable {
         }
     }
 
-    ScriptedCluster(ScriptStep options) {
-        run = newRun(options.flag("released-freeradius"), options.flag("queued-restarts"));
+    ScriptedCluster(ScriptStep options, int featureLevel) {
+        run = newRun(options.flag("released-freeradius"), options.flag("queued-restarts"), featureLevel);
         outages = new Outages(run);
         simulated = new SimulatedCluster(run, outages);
         repairs = new Repairs(run, simulated);
@@ -66,12 +66,11 @@ final class ScriptedCluster implements AutoCloseable {
     }
 
     /** The script creates its own pools and ISP. The model makes the leaders tick and compare their clocks. */
-    private static Run newRun(boolean releasedConfiguration, boolean queuesRestarts) {
-
+    private static Run newRun(boolean releasedConfiguration, boolean queuesRestarts, int featureLevel) {
         Isp isp = new Isp(List.of(), List.of(), 0, 0, false, false, releasedConfiguration);
         Model model = new Model(false, true, Set.of(), queuesRestarts, false);
         Setup setup = new Setup(0, Population.AMBIGUOUS, PoolSize.SMALL, random -> model, random -> Faults.NONE);
-        return new Run(setup, random -> isp, part -> new RandomStream(new LowestDraws()));
+        return new Run(setup.atLevel(featureLevel), random -> isp, part -> new RandomStream(new LowestDraws()));
     }
 
     long now() {
@@ -247,7 +246,7 @@ final class ScriptedCluster implements AutoCloseable {
         return ScriptStep.named(backups, "backup", name);
     }
 
-    private SimulatedNode node(String name) {
+    SimulatedNode node(String name) {
         return ScriptStep.named(nodes, "node", name);
     }
 

@@ -2,6 +2,7 @@ package io.nexus.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.statemachine.model.FeatureLevel;
 import java.util.Locale;
 import java.util.LongSummaryStatistics;
 import java.util.stream.Collectors;
@@ -24,8 +25,8 @@ class WaitingShareTest {
     private static final int WARM_UP_SECONDS = 1_800;
     private static final int MEASURED_SECONDS = 4 * 3_600;
 
-    private final ScriptedCluster cluster = new ScriptedCluster(new ScriptStep(""));
-    private final ScriptedBngs bngs = new ScriptedBngs(cluster);
+    private final ScriptedCluster cluster = new ScriptedCluster(new ScriptStep(""), FeatureLevel.HIGHEST);
+    private final ScriptedBngs bngs = new ScriptedBngs(cluster, "http");
     private final String[] users = new String[SESSIONS];
     private final String[] addresses = new String[SESSIONS];
     private int logins;

@@ -373,18 +373,21 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
     }
 
     @Test
-    void apiCaller_getsASuspectAddressByNameOrLast() {
+    void apiCaller_getsASuspectAddressByNameOrLast_onceItsSessionCouldHaveReported() {
+        http.cluster.router.expiryLimits(ExpiryLimits.DEFAULT.at(FeatureLevel.HIGHEST, false));
+        http.cluster.passSeconds(1);
         List<RadiusLine> lines = up(5, "p");
         accountingOn(DELAY, "0");
         String named = lines.get(4).ip();
+        String byName = "{\"subscriber_id\":\"a\",\"pool_id\":\"p\",\"ip\":\"" + named + "\"}";
+        String offer = "{\"subscriber_id\":\"b\",\"pool_id\":\"p\"}";
 
-        assertThat(http.post(
-                                "/api/v1/allocations",
-                                "{\"subscriber_id\":\"a\",\"pool_id\":\"p\",\"ip\":\"" + named + "\"}")
-                        .text("ip"))
-                .isEqualTo(named);
-        assertThat(http.post("/api/v1/offers", "{\"subscriber_id\":\"b\",\"pool_id\":\"p\"}")
-                        .text("ip"))
+        assertThat(http.post("/api/v1/allocations", byName).text("reason")).isEqualTo("ADDRESS_QUARANTINED");
+        assertThat(http.post("/api/v1/offers", offer).text("reason")).isEqualTo("POOL_EXHAUSTED");
+
+        pass(3, 60, lines.get(2).with("Acct-Session-Id", "redial").up());
+        assertThat(http.post("/api/v1/allocations", byName).text("ip")).isEqualTo(named);
+        assertThat(http.post("/api/v1/offers", offer).text("ip"))
                 .isEqualTo(lines.get(0).ip());
     }
 
@@ -602,7 +605,10 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
         assertThat(http.delete(path + "/" + live.ip()).status()).isLessThan(300);
 
         assertThat(churn("p")).doesNotContain(live.ip());
-        assertThat(up(2, "p").get(1).ip()).isEqualTo(live.ip());
+        RadiusLine neighbour = newcomer("p").up();
+        assertThat(newcomer("p").access().text("reason")).isEqualTo("POOL_EXHAUSTED");
+        pass(3, 60, neighbour, others.get(1), others.get(2), others.get(3));
+        assertThat(newcomer("p").up().ip()).isEqualTo(live.ip());
     }
 
     @Test

@@ -167,9 +167,9 @@ final class SyncCasesTest {
     }
 
     @Test
-    void silenceBeyondTheLimit_makesAddressesSuspect_andATableRestoresThem() {
+    void silenceBeyondAConfiguredLimit_makesAddressesSuspect_andATableRestoresThem() {
         node.create(ClaimFixture.Layout.POOL);
-        node.cluster.router.expiryLimits(new ExpiryLimits(900_000, 0).at(FeatureLevel.HIGHEST, false));
+        node.cluster.router.expiryLimits(new ExpiryLimits(900_000, 0, FeatureLevel.HIGHEST, false, true));
         bng.call();
         Allocation ann = node.first.allocate("ann");
         Allocation bob = node.first.allocate("bob");
