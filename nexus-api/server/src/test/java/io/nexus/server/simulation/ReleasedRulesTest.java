@@ -8,15 +8,23 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Shows that the simulations notice if an address is not withheld: at feature level 5, some of the fixed seeds have a duplicate that no
- * exemption excuses. Each test accepts any of several seeds, because a change to the node also changes the traffic of a run.
+ * Shows that the simulations notice if an address is not withheld: at feature level 5, a run has a duplicate that no exemption excuses.
+ * Each test stops at the first such seed, because any change to the node can change the traffic of a single pinned one.
  */
 class ReleasedRulesTest {
-    /** These are the fixed seeds that combine the impatient model with nearly full pools. */
+    /** Every seventh seed from 25 on has the impatient model, and the first one has a duplicate. */
     @Test
     void level5_givesAwayTheAddressOfARadiusSession() {
-        assertThat(LongStream.of(1, 4, 13, 22, 25, 34, 43, 46, 55)
-                        .mapToObj(seed -> Setup.of(seed, Population.IDENTIFIED).atLevel(FeatureLevel.LEVEL_5))
+        assertThat(LongStream.iterate(25, seed -> seed + 7)
+                        .limit(200)
+                        .mapToObj(seed -> Setup.of(seed, Population.IDENTIFIED))
+                        .map(setup -> new Setup(
+                                setup.seed(),
+                                setup.population(),
+                                PoolSize.SMALL,
+                                setup.model(),
+                                setup.faults(),
+                                FeatureLevel.LEVEL_5))
                         .map(RadiusSimulation::run)
                         .anyMatch(ReleasedRulesTest::hasDuplicate))
                 .isTrue();

@@ -74,6 +74,7 @@ final class SimulatedCluster implements AutoCloseable {
         this.run = run;
         this.outages = outages;
         leaders = new LocalRouter(store, LocalCluster.SEGMENTS, run.loop()::now, Runnable::run);
+        leaders.featureLevel(run.featureLevel());
         leaders.compareRestarts(Integer.getInteger("nexus.restartInterval", 50));
         clocks = new NodeClocks(run, store);
         leaders.timestamps(clocks::timestamp, clocks::stamp);
