@@ -11,6 +11,7 @@ import io.nexus.statemachine.allocator.lease.SealHandler;
 import io.nexus.statemachine.allocator.lease.ShrinkHandler;
 import io.nexus.statemachine.allocator.radius.AddressReclaimer;
 import io.nexus.statemachine.allocator.radius.BngRestartHandler;
+import io.nexus.statemachine.allocator.radius.FailoverHandler;
 import io.nexus.statemachine.allocator.radius.LeaseUsageWriter;
 import io.nexus.statemachine.allocator.radius.LoginHandler;
 import io.nexus.statemachine.allocator.radius.ReportHandler;
@@ -42,6 +43,7 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.DismissCollisions;
 import io.nexus.statemachine.command.ExpiryCommand;
+import io.nexus.statemachine.command.FailoverCommand;
 import io.nexus.statemachine.command.ImportAllocation;
 import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.command.LearningCommand;
@@ -282,6 +284,8 @@ final class BatchDispatcher {
             return bindingHandler.apply(commandId, binding);
         } else if (command instanceof SessionCommand session) {
             return dispatchSession(commandId, session);
+        } else if (command instanceof FailoverCommand failover) {
+            return new FailoverHandler(transaction).apply(failover, pools.get(failover.instance()));
         } else if (command instanceof DismissCollisions dismiss) {
             return collisions.dismiss(dismiss, pools.get(dismiss.instance()), transaction.notes());
         } else if (command instanceof BlockCommand block) {

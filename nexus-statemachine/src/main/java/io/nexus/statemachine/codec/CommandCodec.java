@@ -29,6 +29,7 @@ import io.nexus.statemachine.command.CredentialCommand;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.DismissCollisions;
 import io.nexus.statemachine.command.ExpiryCommand;
+import io.nexus.statemachine.command.FailoverCommand;
 import io.nexus.statemachine.command.ImportAllocation;
 import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.command.LearningCommand;
@@ -119,6 +120,8 @@ public final class CommandCodec {
             LearningCommandCodec.write(writer, learning);
         } else if (command instanceof ExpiryCommand expiry) {
             ExpiryCommandCodec.write(writer, expiry);
+        } else if (command instanceof FailoverCommand failover) {
+            FailoverCommandCodec.write(writer, failover);
         } else if (command instanceof RecordBackup backup) {
             writer.u8(RECORD_BACKUP).u64(backup.timeSeconds()).u64(backup.alertAfterSeconds());
         } else if (command instanceof DismissCollisions dismiss) {
@@ -263,6 +266,10 @@ public final class CommandCodec {
                     ExpiryCommandCodec.QUEUE_RESTART,
                     ExpiryCommandCodec.CONTINUE_RESTARTS,
                     ExpiryCommandCodec.DOUBT_RESTART -> ExpiryCommandCodec.read(type, reader);
+            case FailoverCommandCodec.NOTE_DEPARTURE,
+                    FailoverCommandCodec.NOTE_REFUSAL,
+                    FailoverCommandCodec.MARK_FAILED,
+                    FailoverCommandCodec.MARK_WORKING -> FailoverCommandCodec.read(type, reader);
             case BlockCommandCodec.BIND, BlockCommandCodec.RELEASE -> BlockCommandCodec.read(type, reader);
             case OPEN_POOL -> new OpenPool(PoolEntryCodec.read(reader));
             case SEAL_POOL -> new SealPool(reader.vint31());

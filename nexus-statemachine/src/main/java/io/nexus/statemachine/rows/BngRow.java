@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * | heard since | heard until | longest wait | longest wait at |          numbers are vints, times in ms
  * version 2 appends the {@link BngPaths}
  * version 3 then appends | kept | count | tenants: u64 ... | has bound key: bool |, and needs feature level 5
+ * version 4 then appends the {@link FailoverSigns}, and needs feature level 6
  * </pre>
  *
  * @param bng exactly as the sessions store it, so a BNG behind two proxies has two rows
@@ -43,12 +44,14 @@ public record BngRow(
         long observedMillis,
         Heard heard,
         BngPaths paths,
-        OnApi onApi) {
+        OnApi onApi,
+        FailoverSigns failover) {
     public static final long PRECISION_MILLIS = 5_000;
 
     private static final int VERSION = 1;
     private static final int VERSION_PATHS = 2;
     private static final int VERSION_ON_API = 3;
+    private static final int VERSION_FAILOVER = 4;
     private static final int RELAY_LEASES_MAX = 32;
 
     /**
@@ -114,17 +117,58 @@ public record BngRow(
                 observedMillis,
                 heard,
                 paths,
-                OnApi.NONE);
+                OnApi.NONE,
+                FailoverSigns.NONE);
     }
 
     public BngRow withPaths(BngPaths next) {
         return new BngRow(
-                bng, alias, leases, conflicts, reportedAtMillis, requestedMillis, observedMillis, heard, next, onApi);
+                bng,
+                alias,
+                leases,
+                conflicts,
+                reportedAtMillis,
+                requestedMillis,
+                observedMillis,
+                heard,
+                next,
+                onApi,
+                failover);
     }
 
     public BngRow with(OnApi next) {
         return new BngRow(
-                bng, alias, leases, conflicts, reportedAtMillis, requestedMillis, observedMillis, heard, paths, next);
+                bng,
+                alias,
+                leases,
+                conflicts,
+                reportedAtMillis,
+                requestedMillis,
+                observedMillis,
+                heard,
+                paths,
+                next,
+                failover);
+    }
+
+    public BngRow with(FailoverSigns next) {
+        return new BngRow(
+                bng,
+                alias,
+                leases,
+                conflicts,
+                reportedAtMillis,
+                requestedMillis,
+                observedMillis,
+                heard,
+                paths,
+                onApi,
+                next);
+    }
+
+    /** Returns when the latest packet of the BNG that this row records arrived. */
+    public long heardAtMillis() {
+        return Math.max(Math.max(reportedAtMillis, heard.untilMillis), failover.loginAtMillis());
     }
 
     /** The time within which a live session of the pool is expected to report. */
@@ -160,8 +204,9 @@ public record BngRow(
     }
 
     public byte[] encode() {
-        int version =
-                !onApi.equals(OnApi.NONE) ? VERSION_ON_API : !paths.equals(BngPaths.NONE) ? VERSION_PATHS : VERSION;
+        int version = !failover.equals(FailoverSigns.NONE)
+                ? VERSION_FAILOVER
+                : !onApi.equals(OnApi.NONE) ? VERSION_ON_API : !paths.equals(BngPaths.NONE) ? VERSION_PATHS : VERSION;
         ByteWriter out = new ByteWriter().u8(version);
         LeaseUsageCodec.writeBng(out, bng);
         out.bool(alias != null);
@@ -185,6 +230,9 @@ public record BngRow(
             onApi.tenants.forEach(out::u64);
             out.bool(onApi.hasBoundKey);
         }
+        if (version >= VERSION_FAILOVER) {
+            failover.write(out);
+        }
         return out.toByteArray();
     }
 
@@ -192,7 +240,7 @@ public record BngRow(
     public static BngRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();
-        if (version < VERSION || version > VERSION_ON_API) {
+        if (version < VERSION || version > VERSION_FAILOVER) {
             throw in.malformed("BNG row has unknown version " + version);
         }
         BngRow row = new BngRow(
@@ -205,7 +253,8 @@ public record BngRow(
                 in.vint(),
                 new Heard(in.vint(), in.vint(), in.vint(), in.vint()),
                 version == VERSION ? BngPaths.NONE : BngPaths.read(in),
-                version == VERSION_ON_API ? readOnApi(in) : OnApi.NONE);
+                version >= VERSION_ON_API ? readOnApi(in) : OnApi.NONE,
+                version >= VERSION_FAILOVER ? FailoverSigns.read(in) : FailoverSigns.NONE);
         in.end();
         return row;
     }

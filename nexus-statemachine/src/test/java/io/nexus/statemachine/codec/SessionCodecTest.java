@@ -7,6 +7,7 @@ import io.nexus.crdt.RowChange;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DismissCollisions;
 import io.nexus.statemachine.command.ExpiryCommand;
+import io.nexus.statemachine.command.FailoverCommand;
 import io.nexus.statemachine.command.ImportAllocation;
 import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.command.LearningCommand;
@@ -279,6 +280,10 @@ final class SessionCodecTest {
         assertBytes(new StaticCommand.Move(1, address, "a", "b"), "8901200a00000501610162");
         assertBytes(new StaticCommand.End(1, address, "a", 7, StaticCommand.Cause.LAPSE), "8a01200a00000501610702");
         assertBytes(new ExpiryCommand.DoubtRestart(1, BNG), "7b01" + BNG_BYTES);
+        assertBytes(new FailoverCommand.NoteDeparture(1, BNG, 2), "bb01" + BNG_BYTES + "0000000000000002");
+        assertBytes(new FailoverCommand.NoteRefusal(1, BNG), "bc01" + BNG_BYTES);
+        assertBytes(new FailoverCommand.MarkFailed(1, BNG, 2), "bd01" + BNG_BYTES + "02");
+        assertBytes(new FailoverCommand.MarkWorking(1, BNG), "be01" + BNG_BYTES);
         assertBytes(
                 new ExpiryCommand.QueueRestart(new SessionCommand.EndBngSessions(1, BNG, false, 2, 3, 4, true), 5),
                 "9001" + BNG_BYTES + "000203040105");

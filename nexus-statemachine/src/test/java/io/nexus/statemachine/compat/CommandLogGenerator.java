@@ -73,6 +73,7 @@ public final class CommandLogGenerator {
                 segmentScript("full-session-list", script -> new SessionLimitScript(script).runFullSessionList()),
                 segmentScript("relay-limit", script -> new SessionLimitScript(script).runRelayLimit()),
                 segmentScript("large-restart", script -> new SessionLimitScript(script).runLargeRestart()),
+                segmentScript("failover", script -> new SessionLimitScript(script).runFailover()),
                 segmentScript("many-paths", script -> new SessionLimitScript(script).runManyPaths()),
                 segmentScript("full-restart-queue", script -> new SessionLimitScript(script).runFullRestartQueue()),
                 segmentScript("many-clock-steps", script -> new SessionLimitScript(script).runManyClockSteps()),

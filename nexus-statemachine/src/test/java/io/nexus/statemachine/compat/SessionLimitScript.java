@@ -4,6 +4,7 @@ import io.nexus.statemachine.allocator.SegmentWorkload;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DismissCollisions;
 import io.nexus.statemachine.command.ExpiryCommand;
+import io.nexus.statemachine.command.FailoverCommand;
 import io.nexus.statemachine.command.ImportAllocation;
 import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Reclaim;
@@ -11,6 +12,7 @@ import io.nexus.statemachine.command.ReleaseUnused;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.command.StaticCommand;
 import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Heartbeat;
@@ -19,6 +21,7 @@ import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.StaticOrigin;
 import io.nexus.statemachine.rows.BngPaths;
+import io.nexus.statemachine.rows.FailoverSigns;
 import io.nexus.statemachine.rows.HistoryNoteRow;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -111,6 +114,34 @@ final class SessionLimitScript {
             script.advanceClock(60_000);
             session.path = "n" + i;
             session.update();
+        }
+    }
+
+    /** More subscribers leave a BNG than its row lists. A login and a report of the BNG each end its failure. */
+    void runFailover() {
+        open(POOL, "10.0.0.0/24");
+        Bng bng = RadiusSession.BNG_1;
+        RadiusSession witness = connect("witness");
+        for (int round = 0; round < 4; round++) {
+            RadiusSession router = session("router" + round);
+            router.set(LineComponent.MAC, round + 1);
+            router.logIn();
+            router.start();
+            script.advanceClock(10_000);
+            script.acceptMany(
+                    FailoverSigns.DEPARTURES_MAX + 2, i -> new FailoverCommand.NoteDeparture(POOL, bng, i / 2 * i));
+            script.accept(new FailoverCommand.NoteRefusal(POOL, bng));
+            script.accept(new FailoverCommand.MarkFailed(POOL, bng, 0));
+            script.accept(new FailoverCommand.MarkFailed(POOL, bng, script.nowMillis()));
+            switch (round) {
+                case 0 -> witness.logIn();
+                case 1 -> witness.start();
+                case 2 -> script.accept(new FailoverCommand.MarkWorking(POOL, bng));
+                default -> script.accept(new FailoverCommand.MarkWorking(POOL, RadiusSession.BNG_2));
+            }
+            RadiusSession moved = router.next("moved" + round);
+            moved.bng = RadiusSession.BNG_2;
+            moved.logIn();
         }
     }
 

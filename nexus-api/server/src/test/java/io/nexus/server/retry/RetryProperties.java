@@ -119,6 +119,11 @@ final class RetryProperties {
             "Report",
             "FindBngs",
             "EndBngSessions",
+            // A login at another BNG proposes these, and a duplicate adds no evidence: BngFailoverSimulationTest.
+            "NoteDeparture",
+            "NoteRefusal",
+            "MarkFailed",
+            "MarkWorking",
             // A RADIUS reply moves a static address: StaticAddressHttpTest.
             "Move",
             // Nodes propose these for lease expiry, and a duplicate stores the same values.

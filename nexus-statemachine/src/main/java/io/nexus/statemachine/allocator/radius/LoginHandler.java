@@ -110,6 +110,8 @@ public final class LoginHandler {
         announce(decision, holder.subscriber(), command.attempt().sessionId());
         targets.forEach(
                 pool -> transaction.tables().onPacket(pool, command.attempt().bng()));
+        targets.forEach(pool ->
+                new FailoverHandler(transaction).onLogin(pool, command.attempt().bng()));
         targets.forEach(pool -> learning.onPacket(
                 pool,
                 command.attempt().bng(),

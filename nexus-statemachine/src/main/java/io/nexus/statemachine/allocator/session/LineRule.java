@@ -22,7 +22,7 @@ public enum LineRule {
     SAME_BEARER(Verdict.PROVEN),
     /** The MAC address and the BNG are the same, and NAS-Port-Id does not differ. */
     SAME_MAC(Verdict.PROVEN),
-    /** The name's only line has this MAC address, at another BNG that is silent. */
+    /** The name's only line has this MAC address, at another BNG that is silent or has failed. Needs feature level 6 for a failed BNG. */
     MAC_LEFT_SILENT_BNG(Verdict.PROVEN),
     /** The lease has only recent logins that equal this one, as when a request comes again through another proxy. */
     EQUAL_REQUEST(Verdict.LIKELY),

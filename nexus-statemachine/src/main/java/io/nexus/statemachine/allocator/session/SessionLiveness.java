@@ -219,10 +219,12 @@ public class SessionLiveness {
         return isDue && nowMillis - since > interval + interval / 2;
     }
 
-    /** True if the session's BNG has stopped reporting. */
+    /** True if the session's BNG has stopped reporting, or counts as failed because its subscribers have moved to other BNGs. */
     boolean isAtSilentBng(AccountingSession session) {
         BngRow bng = bngs.apply(session.bng());
-        return bng == null ? session.hasLapsed(nowMillis) : bng.isSilent(nowMillis);
+        return bng == null
+                ? session.hasLapsed(nowMillis)
+                : bng.isSilent(nowMillis) || bng.failover().hasFailed();
     }
 
     /** True if the session's BNG has reported once, and has stopped. */

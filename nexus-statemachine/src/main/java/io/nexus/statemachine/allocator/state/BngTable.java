@@ -12,6 +12,7 @@ import io.nexus.statemachine.model.SessionTiming;
 import io.nexus.statemachine.rows.BngPaths;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.BngRow.Heard;
+import io.nexus.statemachine.rows.FailoverSigns;
 import io.nexus.statemachine.storage.RowUpdate;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -71,14 +72,17 @@ public final class BngTable {
     }
 
     /**
-     * Records a report of any kind.
+     * Records a report of any kind, which also removes the BNG's {@link FailoverSigns}.
      *
      * @param observedMillis the time since the session's previous report if this one is on time; otherwise 0
      */
     public void reported(Bng bng, long requestedMillis, long observedMillis, int conflicts, long nowMillis) {
         BngRow row = touch(bng, requestedMillis, nowMillis);
         boolean isFirstObservation = observedMillis > 0 && row.observedMillis() == 0;
-        if (conflicts > 0 || isFirstObservation || nowMillis - row.reportedAtMillis() >= BngRow.PRECISION_MILLIS) {
+        if (conflicts > 0
+                || isFirstObservation
+                || !row.failover().equals(FailoverSigns.NONE)
+                || nowMillis - row.reportedAtMillis() >= BngRow.PRECISION_MILLIS) {
             put(new BngRow(
                     bng,
                     row.alias(),
@@ -108,7 +112,8 @@ public final class BngTable {
                 0,
                 new Heard(since, nowMillis, 0, 0),
                 row.paths(),
-                row.onApi()));
+                row.onApi(),
+                FailoverSigns.NONE));
     }
 
     /**
@@ -134,6 +139,11 @@ public final class BngTable {
     void setBoundKey(Bng bng, boolean isBound) {
         BngRow row = Objects.requireNonNull(rows.get(bng));
         put(row.with(new BngRow.OnApi(row.onApi().kept(), row.onApi().tenants(), isBound)));
+    }
+
+    /** The BNG must have a row. */
+    public void setFailoverSigns(Bng bng, FailoverSigns signs) {
+        put(Objects.requireNonNull(rows.get(bng)).with(signs));
     }
 
     /** True if the row shows a call that is recent enough to stand for this one. */
@@ -320,7 +330,8 @@ public final class BngTable {
                                             index.claims().countKept(bng.name()),
                                             row.onApi().tenants(),
                                             row.onApi().hasBoundKey())
-                                    : row.onApi());
+                                    : row.onApi(),
+                            row.failover());
             if (next != null) {
                 load(next);
             }

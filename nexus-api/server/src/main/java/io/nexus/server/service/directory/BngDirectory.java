@@ -79,7 +79,8 @@ final class BngDirectory {
                 row.observedMillis(),
                 row.heard(),
                 row.paths(),
-                row.onApi());
+                row.onApi(),
+                row.failover());
     }
 
     void forget(int instance) {
