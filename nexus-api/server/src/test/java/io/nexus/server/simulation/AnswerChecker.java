@@ -4,14 +4,17 @@ import io.nexus.server.simulation.Violation.Kind;
 import io.nexus.statemachine.model.Reason;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Checks that no answer shows an internal error or contradicts the ISP's configuration, whatever the packets leave open. */
 final class AnswerChecker implements Observer {
     private final Map<Object, Long> delayedAtMillis = new HashMap<>();
     private final Map<Bng, List<Long>> gapsAfterDelay = new HashMap<>();
+    private final Map<String, Set<Bng>> bngsOfUser = new HashMap<>();
     private final Run run;
     private final SimulatedCluster cluster;
 
@@ -73,7 +76,11 @@ final class AnswerChecker implements Observer {
     /** A delayed report shortens the gap to its session's next one. */
     @Override
     public void received(Packet packet) {
-        if (packet.isInterimUpdate()) {
+        if (packet.isAccessRequest()) {
+            bngsOfUser
+                    .computeIfAbsent(packet.line().user(), user -> new HashSet<>())
+                    .add(packet.bng());
+        } else if (packet.isInterimUpdate()) {
             Long delayedAt = delayedAtMillis.remove(packet.session());
             if (packet.delayMillis() > 0) {
                 delayedAtMillis.put(packet.session(), run.loop().now());
@@ -93,9 +100,16 @@ final class AnswerChecker implements Observer {
             run.trace().reached(Scenario.STATIC_ADDRESS_REFUSED);
         } else if (answer.refusal() == Reason.SUBSCRIBER_LIMIT && run.isp().rejectsSecondLine()) {
             run.trace().reached(Scenario.SECOND_LINE_REJECTED);
-        } else if (!answer.isTransient()) {
+        } else if (!answer.isTransient() && !mayAwaitFailover(line, login, answer)) {
             unexpected(line, answer.toString());
         }
+    }
+
+    /** A router whose MAC address has a lease at another BNG may have to wait until Nexus knows whether that BNG has failed. */
+    private boolean mayAwaitFailover(AccessLine line, Login login, Answer answer) {
+        return answer.refusal() == Reason.ADDRESS_TAKEN
+                && !login.visible().mac().isEmpty()
+                && bngsOfUser.getOrDefault(line.user(), Set.of()).size() > 1;
     }
 
     private void unexpected(@Nullable AccessLine line, String what) {
