@@ -269,6 +269,8 @@ final class AlertCommandsTest {
             for (BngStatus.State state : BngStatus.State.values()) {
                 alerts.addAll(BngAlerts.of(List.of(status(Bng.named(name), state)), Set.of()));
             }
+            BngStatus failed = status(Bng.named(name), BngStatus.State.REPORTING);
+            alerts.add(FailoverAlerts.alert(failed, List.of(failed)));
             for (String holder : List.of("ann", "bob")) {
                 RadiusConflict report = RadiusConflict.newBuilder()
                         .setPoolId("-homes")

@@ -115,6 +115,7 @@ public final class AlertService {
         alerts.addAll(OverdueTableAlerts.of(context, bngs, clock.millis()));
         alerts.addAll(CredentialAlerts.of(
                 sources.credentials, credential -> isUnlimited || caller.owns(credential), clock.instant()));
+        alerts.addAll(FailoverAlerts.of(bngs, context.directory(), clock.millis()));
         alerts.addAll(BngAlerts.of(bngs, sources.nodes.running()));
         if (isUnlimited) {
             alerts.addAll(sources.backups.alerts());

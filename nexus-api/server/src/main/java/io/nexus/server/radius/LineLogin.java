@@ -63,11 +63,12 @@ record LineLogin(
         }
         return fromReplica(leases, sessions, reauthenticating, packet, policy, context)
                 .thenCompose(login -> login.caughtUp(login.plan.poolsToAwait(), context))
+                .thenCompose(login -> BngFailover.prepare(login, context))
                 .thenApply(LineLogin::checkOneLinePolicy);
     }
 
     /** Plans the login again once the replica has the acknowledged writes of these pools. */
-    private CompletableFuture<LineLogin> caughtUp(Collection<String> poolIds, CallContext context) {
+    CompletableFuture<LineLogin> caughtUp(Collection<String> poolIds, CallContext context) {
         return poolIds.isEmpty()
                 ? CompletableFuture.completedFuture(this)
                 : Futures.all(poolIds.stream()
@@ -146,7 +147,10 @@ record LineLogin(
 
     CompletableFuture<Granted> allocate(LeaseSource source, CallContext context) {
         if (source.requested() == null) {
-            return lease(source, context);
+            return Futures.either(
+                    lease(source, context),
+                    CompletableFuture::completedFuture,
+                    problem -> BngFailover.refuse(this, source, problem, context));
         }
         return Futures.either(moveAndLease(source, context), CompletableFuture::completedFuture, problem -> {
             if (problem.reason() != Reason.ADDRESS_RESERVED) {

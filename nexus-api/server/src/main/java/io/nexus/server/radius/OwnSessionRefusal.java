@@ -46,12 +46,13 @@ final class OwnSessionRefusal {
         }
         message += " Only if the BNG no longer has it, "
                 + (lease.type() == AllocType.PERMANENT ? "delete the permanent allocation" : "free the address")
-                + " with `" + release(unit, lease) + "`.";
+                + " with `" + release(unit) + "`.";
         return new Problem(problem.reason(), message, problem.field(), problem.retryAfter());
     }
 
     /** The generation keeps the command from ending a later lease. */
-    private static String release(StoredUnit unit, AllocationRow lease) {
+    static String release(StoredUnit unit) {
+        AllocationRow lease = Objects.requireNonNull(unit.lineLease());
         Identity holder = lease.holder();
         Remedy release = Remedy.nexus("release")
                 .operand(holder.subscriber())

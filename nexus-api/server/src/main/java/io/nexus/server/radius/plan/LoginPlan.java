@@ -23,6 +23,7 @@ import io.nexus.statemachine.allocator.session.SuspectMatch;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.IspSpec;
@@ -511,7 +512,40 @@ public final class LoginPlan {
 
     private LineRule match(StoredUnit unit) {
         AllocationRow lease = Objects.requireNonNull(unit.lineLease());
+        if (isReserved(unit)) {
+            // Like the leader, this ignores a second lease of another address family, which an earlier move may have
+            // left.
+            boolean isShared = subscriber.isCrowded()
+                    || any(request.policy.sources(), source -> isIn(source, unit) && hasSeveralLines(source));
+            return rules.matcher().match(lease, isShared, true, liveness(unit));
+        }
         return rules.matcher().match(lease, isNameShared, lease.type() == AllocType.PERMANENT, liveness(unit));
+    }
+
+    /** True if an operator or an import has reserved the address for the user name or for the MAC address of its lease. */
+    private boolean isReserved(StoredUnit unit) {
+        PoolDirectory.PoolUnit address = new PoolDirectory.PoolUnit(unit.pool().instance(), unit.unit());
+        byte[] mac = Objects.requireNonNull(unit.lineLease()).mac();
+        return request.directory
+                        .reservedFor(Claimant.subscriber(subscriber.id()))
+                        .contains(address)
+                || (mac.length > 0
+                        && request.directory.reservedFor(Claimant.mac(mac)).contains(address));
+    }
+
+    /** True if the lease has the login's MAC address at another BNG, so that it is this line's if that BNG has failed. */
+    boolean mayHaveMoved(StoredUnit unit) {
+        LineRule rule = isNameShared
+                ? LineRule.NO_PROOF
+                : rules.matcher().match(Objects.requireNonNull(unit.lineLease()), false, true, liveness(unit));
+        return rule == LineRule.MAC_AT_OTHER_BNG || rule == LineRule.MAC_LEFT_SILENT_BNG;
+    }
+
+    /** True if the login gets the lease whatever has become of the lease's BNG, because no other address could replace it. */
+    boolean followsAtOnce(StoredUnit unit) {
+        return Objects.requireNonNull(unit.lineLease()).type() == AllocType.PERMANENT
+                || isReserved(unit)
+                || any(request.policy.sources(), source -> source.requested() != null && isIn(source, unit));
     }
 
     private SessionLiveness liveness(StoredUnit unit) {
@@ -523,7 +557,7 @@ public final class LoginPlan {
                 bng -> request.directory.bngIn(unit.pool().instance(), bng));
     }
 
-    static List<StoredUnit> in(LeaseSource source, List<StoredUnit> units) {
+    public static List<StoredUnit> in(LeaseSource source, List<StoredUnit> units) {
         return filter(units, unit -> isIn(source, unit));
     }
 

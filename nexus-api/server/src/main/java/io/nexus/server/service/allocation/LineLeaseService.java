@@ -2,6 +2,7 @@ package io.nexus.server.service.allocation;
 
 import io.nexus.cluster.common.concurrent.Futures;
 import io.nexus.cluster.error.Problem;
+import io.nexus.cluster.error.StatusTable;
 import io.nexus.cluster.metrics.Meters;
 import io.nexus.cluster.metrics.MetricNames;
 import io.nexus.cluster.metrics.SessionRuleLog;
@@ -115,6 +116,11 @@ public final class LineLeaseService {
         return access.router().clusterTag();
     }
 
+    /** True if the cluster accepts the commands that record the failure of a BNG. */
+    public boolean detectsFailovers() {
+        return access.router().featureLevel() >= FeatureLevel.LEVEL_6;
+    }
+
     /** A number that no other call returns, on any node. */
     public long uniqueNumber(CallContext context) {
         return CommandIds.after(context.ids().next());
@@ -135,15 +141,17 @@ public final class LineLeaseService {
         return context.resolver().localGroup(id) != null || context.directory().byId(id) != null;
     }
 
-    /** True if the pool's leader would give the subscriber a reserved address. */
+    /** True if the pool's leader would give the subscriber a reserved address. Fails if the leader cannot say. */
     public CompletableFuture<Boolean> hasReservation(String subscriber, String poolId, CallContext context) {
         Function<PoolEntry, Command> dryRun = pool -> new Command.DryRun(new Command.Allocate(
                 pool.instance(), Identity.of(subscriber), new byte[0], null, null, 0, Attachment.NONE));
-        return access.commands()
-                .submit(poolId, context.ids().next(), dryRun, context)
-                .handle((result, thrown) -> result != null
-                        && result.rawOutcome() instanceof Outcome.Predicted predicted
-                        && predicted.prospect() == Prospect.RESERVED);
+        return Futures.either(
+                access.commands().submit(poolId, context.ids().next(), dryRun, context),
+                result -> CompletableFuture.completedFuture(result.rawOutcome() instanceof Outcome.Predicted predicted
+                        && predicted.prospect() == Prospect.RESERVED),
+                problem -> StatusTable.isFinal(problem.reason())
+                        ? CompletableFuture.completedFuture(false)
+                        : CompletableFuture.failedFuture(problem.exception()));
     }
 
     /** Allocates under the first of the identities that the leader accepts for the login's line. */
