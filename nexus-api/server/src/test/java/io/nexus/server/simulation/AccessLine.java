@@ -32,6 +32,9 @@ final class AccessLine implements Line {
     private int requestsInFlight;
     private int reportsInFile;
     private boolean drains;
+    /** The line's BNG has failed, and its router dials another one every few seconds until it is online. */
+    private boolean isFailingOver;
+
     private int plan;
     private long planMillis;
     private int successors;
@@ -187,7 +190,35 @@ final class AccessLine implements Line {
         });
     }
 
+    /** Makes this the BNG of the line's first login, if the line can reach it. */
+    void beginAt(Bng first) {
+        if (reachable.contains(first)) {
+            bng = first;
+        }
+    }
+
+    /** The line's BNG has failed. Returns false if the line cannot reach the other one. */
+    boolean failOverTo(Bng other) {
+        isFailingOver = reachable.contains(other);
+        if (connection != null) {
+            loseBng();
+        }
+        if (isFailingOver) {
+            moveTo(other);
+        }
+        return isFailingOver;
+    }
+
+    /** True if the line still has its first device, BNG and remote id, and nothing has left the server in doubt about it. */
+    boolean isUndisturbed() {
+        return changedMillis == 0 && doubtMillis.isEmpty();
+    }
+
     void dialLater() {
+        if (isFailingOver) {
+            loop.after(random.between(1_000, BngFailure.REDIAL_MILLIS_MAX), this::dial);
+            return;
+        }
         int millis = switch (random.between(0, 3)) {
             case 0 -> random.between(0, 30);
             case 1 -> random.between(30, 5_000);
@@ -200,6 +231,18 @@ final class AccessLine implements Line {
         if (retired) {
             return;
         }
+        if (!isFailingOver) {
+            changeByChance();
+        }
+        if (!mayLogIn()) {
+            loop.after(random.between(1_000, 8_000), this::dial);
+            return;
+        }
+        drains = false;
+        logIn(Packet.Delivery.UNRELIABLE);
+    }
+
+    private void changeByChance() {
         if (random.chance(0.1)) {
             moveTo(random.oneOf(reachable));
         } else if (random.chance(0.03)) {
@@ -208,12 +251,6 @@ final class AccessLine implements Line {
         } else if (run.model().hasChurn() && !user().equals(SHARED_USER) && random.chance(0.3)) {
             replaceSubscriber();
         }
-        if (!mayLogIn()) {
-            loop.after(random.between(1_000, 8_000), this::dial);
-            return;
-        }
-        drains = false;
-        logIn(Packet.Delivery.UNRELIABLE);
     }
 
     /** A new subscriber, for whom the pool holds no address, takes over the line unless it has the shared user name. */
@@ -255,9 +292,12 @@ final class AccessLine implements Line {
         }
         if (answer == null || rejected || fails || answer.addresses().isEmpty()) {
             bng.closePort(login.unit());
-            loop.after(random.between(1_000, run.model().hasChurn() ? 120_000 : 30_000), this::dialLater);
+            int pauseMillis =
+                    isFailingOver ? 0 : random.between(1_000, run.model().hasChurn() ? 120_000 : 30_000);
+            loop.after(pauseMillis, this::dialLater);
             return;
         }
+        isFailingOver = false;
         Connection accepted = new Connection(run, this, login, answer);
         run.trace().log(this, () -> "is online with " + accepted.addresses().values());
         run.publish(observer -> observer.accepted(accepted));

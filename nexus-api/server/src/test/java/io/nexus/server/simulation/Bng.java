@@ -287,6 +287,14 @@ final class Bng {
         }
     }
 
+    /** Dies without a word, and reboots after this time. The caller ends the connections. */
+    void fail(int downMillis) {
+        run.trace().log(null, () -> identity.usual() + " fails");
+        boots++;
+        admitsFromMillis = Long.MAX_VALUE;
+        loop.after(downMillis, () -> reboot(() -> {}));
+    }
+
     /** Sends Accounting-On while all sessions go on, as accel-ppp does when it reloads its configuration. */
     void reload() {
         run.trace().log(null, () -> identity.usual() + " reloads");

@@ -31,7 +31,14 @@ enum Hazard {
     /** A BNG's accounting pauses for more than an interval soon after a restore or a forced recovery. */
     PAUSES_WHILE_LEARNING,
     /** The BNGs are RouterOS' DHCP servers; see {@link Vendor#DHCP}. No seed draws this hazard, and {@link DhcpSimulationTest} adds it. */
-    DHCP_SERVERS;
+    DHCP_SERVERS,
+    /** See {@link BngFailure}. No seed draws this hazard, and {@link BngFailoverSimulationTest} adds it. */
+    BNG_FAILURE;
+
+    /** True if only a test of its own adds the hazard. */
+    boolean isNeverDrawn() {
+        return compareTo(DHCP_SERVERS) >= 0;
+    }
 
     /** True if a seed draws the hazard from a random stream of its own, with the same probability in every model. */
     boolean isIndependentOfModel() {

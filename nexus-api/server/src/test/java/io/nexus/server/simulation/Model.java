@@ -57,7 +57,7 @@ record Model(
 
     Model withIndependentHazards(RandomStream random) {
         return with(Stream.of(Hazard.values())
-                .filter(hazard -> hazard.isIndependentOfModel() && hazard != Hazard.DHCP_SERVERS && random.chance(0.3))
+                .filter(hazard -> hazard.isIndependentOfModel() && !hazard.isNeverDrawn() && random.chance(0.3))
                 .toArray(Hazard[]::new));
     }
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The schedule of the basic and the extended {@link Model}. BNGs reboot, and depending on the {@link Hazard}s, components have
+ * The schedule of the basic and the extended {@link Model}. BNGs reboot or {@linkplain BngFailure fail}, and depending on the {@link Hazard}s, components have
  * {@link Outages} and FreeRADIUS replays a {@link DetailFile}. None of this may end a lease in use, so even a full pool must cause no duplicate.
  */
 final class OutageSchedule implements FaultSchedule {
@@ -41,8 +41,12 @@ final class OutageSchedule implements FaultSchedule {
     @Override
     public void run(Topology topology) {
         RandomStream random = run.scheduleRandom();
+        boolean hasFailure = run.model().has(Hazard.BNG_FAILURE);
+        if (hasFailure) {
+            run.observe(new BngFailure(run, topology)).plan();
+        }
         topology.lines.forEach(AccessLine::dialLater);
-        for (int reboots = random.between(0, 3); reboots > 0; reboots--) {
+        for (int reboots = hasFailure ? 0 : random.between(0, 3); reboots > 0; reboots--) {
             loop.after(
                     random.between(0, run.model().trafficMillis()),
                     () -> reboot(random.oneOf(topology.bngs), topology));

@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  *                             The first IPv4 host address is the gateway.
  * group NAME POOL...
  * isp POOL_OR_GROUP... second-line=allow partial=reject
+ * reserve POOL ADDRESS user=NAME|mac=02:00:00:00:00:01
  * silence-limit SECONDS       Sets leases.silent_bng_max.
  * }</pre>
  *

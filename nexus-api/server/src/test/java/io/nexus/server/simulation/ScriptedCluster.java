@@ -96,6 +96,7 @@ final class ScriptedCluster implements AutoCloseable {
             case "pool" -> createPool(step.word(), step.word(), step);
             case "group" -> createGroup(step.word(), ids(step));
             case "isp" -> putIsp(step);
+            case "reserve" -> reserve(pool(step.word()), step.word(), step);
             case "silence-limit" -> simulated.limitSilence(ScriptStep.millis(step.word()));
             case "lag" -> node(step.word()).stalledSegments.addAll(segments(step));
             case "lag-catalogue" -> node(step.word()).stalledSegments.add(0);
@@ -191,6 +192,16 @@ final class ScriptedCluster implements AutoCloseable {
         SimulatedNode node = node("n1");
         simulated.await(node.catalogue.groups().create(name, members, Idempotency.NONE, node.context()));
         poolAndGroupIds.put(name, name);
+    }
+
+    private void reserve(PoolEntry pool, String address, ScriptStep step) {
+        String user = step.key("user")
+                .map(name -> name.contains("@") ? name : name + "@" + Isp.REALM)
+                .orElse("");
+        Requests.Reserve request = new Requests.Reserve(
+                pool.spec().id(), address, user, step.key("mac").orElse(""), "", 0, "");
+        SimulatedNode node = node("n1");
+        simulated.await(node.pools.reserve(request, Idempotency.NONE, node.context()));
     }
 
     private void putIsp(ScriptStep step) {

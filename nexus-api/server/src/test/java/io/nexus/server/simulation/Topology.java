@@ -37,7 +37,7 @@ final class Topology {
         boolean sharedAddress = !sharedIdentifier && random.chance(0.15);
         boolean proxied = random.chance(0.5);
         BngProfile common = BngProfile.random(run);
-        for (int number = random.between(1, 3); number > 0; number--) {
+        for (int number = random.between(run.model().has(Hazard.BNG_FAILURE) ? 2 : 1, 3); number > 0; number--) {
             Map<String, String> name = Map.of("NAS-Identifier", sharedIdentifier ? "MikroTik" : "bng" + number);
             Map<String, String> address =
                     Map.of("NAS-IP-Address", sharedAddress ? "127.0.0.1" : "198.51.100." + number);
