@@ -144,8 +144,8 @@ public final class FailoverPlan {
 
     /** Returns one pool of each segment that has evidence about the other BNGs, or leases of the login. */
     public List<String> poolsToAwait() {
-        Stream<@Nullable PoolEntry> ofBngs = evidencePools.stream().map(request.directory()::byInstance);
-        Stream<@Nullable PoolEntry> ofLogin = request.policy().sources().stream()
+        Stream<PoolEntry> ofBngs = evidencePools.stream().map(request.directory()::byInstance);
+        Stream<PoolEntry> ofLogin = request.policy().sources().stream()
                 .flatMap(source -> source.poolIds().stream())
                 .map(request.directory()::byId);
         Map<Integer, String> bySegment = new LinkedHashMap<>();
