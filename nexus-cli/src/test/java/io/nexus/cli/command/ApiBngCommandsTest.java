@@ -175,6 +175,7 @@ final class ApiBngCommandsTest {
         assertThat(nexus.ok("pool resume lost --waive near --accept-risk")).contains("No pool was waiting for near");
         assertThat(nexus.ok("pool resume --all --waive far --accept-risk")).contains("waived far in lost");
         assertThat(nexus.ok("pool show lost")).doesNotContain("awaits");
+        nexus.ok("pool resume lost --complete --accept-risk"); // or the other tests' new pools would wait
     }
 
     @Test

@@ -112,6 +112,7 @@ class BlockTransferTest {
         assertThat(target.blocks("wider"))
                 .containsExactly("10.3.1.16/28 bng-1 PAUSED", "10.3.1.32/28 bng-3 PAUSED", "10.3.1.48/28 bng-2 PAUSED");
         target.ok("verify");
+        target.ok("pool resume wider --complete --accept-risk"); // or the other tests' new pools would wait
     }
 
     @Test

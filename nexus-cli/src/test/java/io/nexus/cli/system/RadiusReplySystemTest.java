@@ -254,15 +254,16 @@ class RadiusReplySystemTest {
     @Test
     void learningPool_rejectsANewLogin_andIgnoresOneThatNamesItsAddress() {
         RadiusLab.Pool pool = lab.pool();
-        Operator.Typed learn = Operator.inThisJvm(
-                        Map.of("NEXUS_SERVER", cluster.servers().get(0)))
-                .type("pool", "learn", pool.id());
+        Operator operator =
+                Operator.inThisJvm(Map.of("NEXUS_SERVER", cluster.servers().get(0)));
+        Operator.Typed learn = operator.type("pool", "learn", pool.id());
         assertThat(learn.exit()).as(learn.text()).isZero();
         RadiusLine line = pool.line("newcomer");
 
         assertThat(line.request().code()).isEqualTo("Access-Reject");
         assertThat(lab.server().client().login(line.with(ADDRESS, "10.1.1.2").attributes(), 2))
                 .isEmpty();
+        operator.succeed("pool", "resume", pool.id(), "--complete", "--accept-risk"); // or later pools would wait
     }
 
     @Test

@@ -242,13 +242,15 @@ final class AlertCommandsTest {
         ok("nexus group create -- -town -v6");
         ok("nexus group create city member");
         ok("nexus pool learn --wait=1h -- -lost");
-        return await().atMost(Duration.ofMinutes(1))
+        List<Alert> raised = await().atMost(Duration.ofMinutes(1))
                 .until(
                         AlertCommandsTest::listAlerts,
                         alerts -> alerts.stream()
                                 .map(Alert::getSubject)
                                 .toList()
                                 .containsAll(List.of("-full", "high", "-town", "city", "-lost")));
+        ok("nexus pool resume --complete --accept-risk -- -lost"); // or the other tests' new pools would wait
+        return raised;
     }
 
     /** Leaves out the pool of the other tests, whose forecast depends on their speed. */

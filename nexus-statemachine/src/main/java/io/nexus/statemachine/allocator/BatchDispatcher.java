@@ -344,6 +344,7 @@ final class BatchDispatcher {
         } else if (command instanceof Command.SealPool seal) {
             Outcome sealed = sealHandler.seal(commandId, seal.instance(), pools.get(seal.instance()));
             learning.finishIfSealed(pools.get(seal.instance()));
+            sync.gained().endIfSealed(pools.get(seal.instance()));
             return sealed;
         } else if (command instanceof Command.EndPool end) {
             return endPool(commandId, pools.get(end.instance()));

@@ -142,7 +142,8 @@ public final class RandomModel {
             case 40 ->
                 new SyncCommand.OpenPoolAwaiting(
                         poolEntry(),
-                        List.of(new SyncCommand.Lister("bng-" + count(), random.nextLong(), List.of(prefix()))));
+                        List.of(new SyncCommand.Lister("bng-" + count(), random.nextLong(), List.of(prefix()))),
+                        random.nextBoolean());
             case 37 -> new SyncCommand.RequestTable(text(), random.nextLong());
             case 39 ->
                 new ListingStep(

@@ -117,6 +117,7 @@ final class RetryProperties {
             "Login",
             "RollBackLogin",
             "Report",
+            "CheckLease",
             "FindBngs",
             "EndBngSessions",
             // A login at another BNG proposes these, and a duplicate adds no evidence: BngFailoverSimulationTest.

@@ -32,6 +32,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** One seeded run: random calls, mixed with retries of earlier calls and commands that must leave the state as it is. */
 final class RetrySimulation implements AutoCloseable {
+    /** The rows of the waits after lost writes, for which even a retry shows that its BNG is reachable. */
+    private static final List<Byte> WAITS_FOR_CALLS = List.of(RowKeys.LEARNING, RowKeys.AWAITED_TABLES);
+
     private static final long WINDOW_MILLIS = DedupCommand.WINDOW_MILLIS_MAX;
 
     /** A retry gets these rejections again. After any other rejection, it may take effect for the first time. */
@@ -96,7 +99,7 @@ final class RetrySimulation implements AutoCloseable {
         hasBngCalled |= isBngCall;
         boolean changedState = entry.applied().updates().stream()
                 .anyMatch(update -> RetryCluster.isState(update.key())
-                        && !(isBngCall && RowKeys.kind(update.key()) == RowKeys.LEARNING));
+                        && !(isBngCall && WAITS_FOR_CALLS.contains(RowKeys.kind(update.key()))));
         // A learning pool notes the call but postpones the request, whose first effect is still to come.
         boolean isPostponed = entry.applied().outcomes().get(0) instanceof Outcome.Rejected rejected
                 && rejected.reason() == Reason.SEGMENT_RECOVERING;
@@ -215,8 +218,10 @@ final class RetrySimulation implements AutoCloseable {
 
     private void assertSame(Map<String, String> before, Map<String, String> after) {
         if (hasBngCalled) {
-            String learning = "%02x".formatted(RowKeys.LEARNING);
-            List.of(before, after).forEach(state -> state.keySet().removeIf(key -> key.startsWith(learning)));
+            for (byte kind : WAITS_FOR_CALLS) {
+                String learning = "%02x".formatted(kind);
+                List.of(before, after).forEach(state -> state.keySet().removeIf(key -> key.startsWith(learning)));
+            }
         }
         if (hasLateClaim) {
             String claims = "%02x".formatted(RowKeys.GROUP_BINDING);
@@ -252,14 +257,15 @@ final class RetrySimulation implements AutoCloseable {
     }
 
     /**
-     * Any entry ends a learning phase whose time has come, and updates the list of awaited BNGs. The leader's tick comes first
-     * here, so no retry takes the blame.
+     * Any entry ends a learning phase or a wait for reports whose time has come, and updates the list of awaited BNGs. The
+     * leader's tick comes first here, so no retry takes the blame.
      */
     private void endDuePhase(PoolEntry pool, long sinceMillis) {
         LearningRow row = cluster.directory.learning(pool.instance());
-        if (row != null
+        boolean isDue = row != null
                 && (row.phase() == LearningRow.Phase.LEARNING
-                        || (sinceMillis < row.untilMillis() && row.untilMillis() <= cluster.clockMillis.get()))) {
+                        || (sinceMillis < row.untilMillis() && row.untilMillis() <= cluster.clockMillis.get()));
+        if (isDue || cluster.directory.awaitedTables(pool.instance()).reports() != null) {
             cluster.router
                     .submit(pool.segment(), 0, new Command.Tick(), LocalCluster.deadlineNanos())
                     .join();

@@ -94,6 +94,12 @@ public final class GainedAddresses {
         return true;
     }
 
+    public void endIfSealed(@Nullable PoolState pool) {
+        if (pool != null && pool.isSealed()) {
+            end(pool);
+        }
+    }
+
     /**
      * Notes a RADIUS login or report.
      *
@@ -127,10 +133,9 @@ public final class GainedAddresses {
 
     /** Ends the wait for the BNGs once they have all reported. */
     void advance(PoolState pool) {
+        endIfSealed(pool);
         ReportWait wait = pool.awaitedTables().reports();
-        if (pool.isSealed()) {
-            end(pool);
-        } else if (wait != null
+        if (wait != null
                 && isUsedByBng(pool, wait)
                 && haveRadiusBngsReported(pool, wait)
                 && haveApiBngsReported(pool, wait)) {
