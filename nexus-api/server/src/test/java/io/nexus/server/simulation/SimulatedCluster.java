@@ -90,7 +90,6 @@ final class SimulatedCluster implements AutoCloseable {
             nodes.add(new SimulatedNode(run, node, leaders, directory, atLeaders, service, outages, clocks::leaseTime));
         }
         leaders.steps(step -> nodes.forEach(node -> node.replicate(step)));
-        leaders.featureLevel(run.featureLevel());
         Command bootstrap = new Command.FoundCluster(LocalCluster.plan().withFeatureLevel(run.featureLevel()));
         await(leaders.submit(0, 1, bootstrap, LocalCluster.deadlineNanos()));
         // The leaders' limits give a segment its newest rules, which ordinary RADIUS commands do not.
