@@ -47,6 +47,7 @@ public final class ApiV1Json {
             "suspect",
             "kept",
             "utilization",
+            "addresses",
             "threshold_crossed",
             "state",
             "shrinking",

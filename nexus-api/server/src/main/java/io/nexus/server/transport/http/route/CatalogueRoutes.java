@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 public final class CatalogueRoutes {
     private static final int ANY_REVISION = -1;
     /** Read-only response fields, which are ignored in a request. */
-    private static final Set<String> READ_ONLY_GROUP_FIELDS =
-            Set.of("id", "revision", "instance", "home", "space", "size", "allocated", "utilization", "as_of");
+    private static final Set<String> READ_ONLY_GROUP_FIELDS = Set.of(
+            "id", "revision", "instance", "home", "space", "size", "allocated", "utilization", "addresses", "as_of");
 
     private static final Set<String> READ_ONLY_ISP_FIELDS = Set.of("id", "revision", "as_of");
 
