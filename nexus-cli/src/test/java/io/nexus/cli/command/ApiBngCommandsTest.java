@@ -229,6 +229,7 @@ final class ApiBngCommandsTest {
                         .filter(line -> line.startsWith("{"))
                         .toList());
         nexus.ok("release --all-of-bng core");
+        nexus.ok("pool release-suspects moved"); // the released addresses are withheld, which delays the deletion
         nexus.ok("pool delete moved");
         nexus.ok(create);
         nexus.ok("import --apply", file);

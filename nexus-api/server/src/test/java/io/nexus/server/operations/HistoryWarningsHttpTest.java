@@ -179,13 +179,16 @@ class HistoryWarningsHttpTest extends RadiusHttpTestBase {
         advanceTo(20);
         RadiusLine.restart(http, "NAS-Identifier", "bng-1", "NAS-IP-Address", "192.0.2.1", "Acct-Delay-Time", "0");
         assertThat(at(19, 30)).containsExactly("ann", "SUSPECT");
+        RadiusLine eve = line("eve", 3).query("pool_id=p");
         advanceTo(50);
-        line("eve", 3).query("pool_id=p").up().report("Stop");
-        assertThat(at(19, 30, 50)).containsExactly("ann", "SUSPECT", "SUSPECT");
+        assertThat(eve.access().text("reason")).isEqualTo("POOL_EXHAUSTED");
+        advanceTo(120);
+        eve.up().report("Stop");
+        assertThat(at(19, 30, 120)).containsExactly("ann", "SUSPECT", "SUSPECT");
         assertThat(http.get(path(30) + "&format=csv").body())
                 .contains(",reason,warnings\r\n,,", "no Stop or release proved");
 
-        advanceTo(7 * 86_400 + 1_000_100);
+        advanceTo(7 * 86_400 + 1_000_200);
         assertThat(storedNotes()).isZero();
     }
 

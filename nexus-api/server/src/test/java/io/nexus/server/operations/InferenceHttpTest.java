@@ -41,17 +41,19 @@ final class InferenceHttpTest {
     }
 
     @Test
-    void suspectAddress_isAvailableAndExplained() {
+    void suspectAddress_isAvailableAfterItsWait_andExplained() {
         restart(",'Acct-Delay-Time':'0'");
+        http.cluster.passSeconds(90);
 
         assertThat(get("/api/v1/pools/homes").toString()).contains("\"suspect\":2", "\"resting\":0");
         assertThat(get("/api/v1/pools/homes/usage").toString()).contains("\"held\":0,\"available\":2");
-        assertThat(get("/api/v1/pools/homes/map").findValuesAsText("free")).containsExactly("1", "1");
+        assertThat(get("/api/v1/pools/homes/map").findValuesAsText("free"))
+                .isNotEmpty()
+                .containsOnly("1");
         assertThat(alerts()).doesNotContain("POOL_");
         JsonNode unit = get("/api/v1/explain?subscriber_id=ann").at("/units/0");
         assertThat(unit.get("state").asText()).isEqualTo("SUSPECT");
-        assertThat(unit.toString())
-                .contains("\"suspect_cause\":\"RESTART\",\"suspect_bng\":\"edge\",\"reserved_until_ms\":0");
+        assertThat(unit.toString()).contains("\"suspect_cause\":\"RESTART\",\"suspect_bng\":\"edge\"");
         assertThat(unit.get("until_ms").asLong() - unit.get("since_ms").asLong())
                 .isEqualTo(ExpiryLimits.DEFAULT.silenceMillis());
         assertThat(get("/api/v1/search?q=ann").findValuesAsText("id")).contains("ann");

@@ -39,6 +39,7 @@ class ReportOnALaggingNodeTest {
     private static final String FIRST_PREFIX = "2001:db8::/56";
 
     private final RadiusNode node = new RadiusNode();
+    private int featureLevel = FeatureLevel.HIGHEST;
 
     @BeforeEach
     void createPools() {
@@ -265,10 +266,12 @@ class ReportOnALaggingNodeTest {
         assertThat(state("a", 6)).isEqualTo("leased");
     }
 
-    /** The session began too shortly before the Stop to resume the lease. Without reports, a suspicion lasts seven days at most. */
+    /** The session began too shortly before the Stop to resume the lease. Without reports, a suspicion lasts seven days at most.
+     * From feature level 6 on it lasts longer, because no time counts while a node is out of touch or the BNG is silent. */
     @ParameterizedTest
-    @CsvSource({"true, suspect", "false, free"})
-    void addressThatAReportingSessionMayUse_staysSuspect(boolean keepsReporting, String state) {
+    @CsvSource({"5, true, suspect", "5, false, free", "6, true, suspect", "6, false, suspect"})
+    void addressThatAReportingSessionMayUse_staysSuspect(int level, boolean keepsReporting, String state) {
+        featureLevel = level;
         startWithoutAnyLease();
         suspendExpiry(true);
         report(session("Start", "2", "ipv4"));
@@ -347,7 +350,7 @@ class ReportOnALaggingNodeTest {
     }
 
     private void suspendExpiry(boolean isSuspended) {
-        node.cluster.router.expiryLimits(ExpiryLimits.DEFAULT.at(FeatureLevel.HIGHEST, isSuspended));
+        node.cluster.router.expiryLimits(ExpiryLimits.DEFAULT.at(featureLevel, isSuspended));
         node.cluster.router.expire();
     }
 
@@ -369,7 +372,7 @@ class ReportOnALaggingNodeTest {
 
     /** The node acknowledges the Start of session 1 while its replica lacks the line's lease in a pool that has no leader. */
     private void startWithoutAPool(String poolId, String named, String... loginAttributes) {
-        node.cluster.router.expiryLimits(ExpiryLimits.DEFAULT.at(FeatureLevel.HIGHEST, false));
+        node.cluster.router.expiryLimits(ExpiryLimits.DEFAULT.at(featureLevel, false));
         createPrefixPool();
         int segment = node.cluster.directory.byId(poolId).segment();
         reportBefore(
