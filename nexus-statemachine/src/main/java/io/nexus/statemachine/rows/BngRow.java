@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Value of a BNG row: what one pool knows about the accounting of one BNG. The row exists while a lease of the pool lists a
- * session or a login at that BNG, and needs feature level 2. While reports arrive, its times lag by up to
+ * session or a login at that BNG, and needs feature level 2. From level 6, it also exists while an
+ * address is withheld for the BNG, so that its accounting in other pools can end that wait. While reports arrive, its times lag by up to
  * {@link #PRECISION_MILLIS}.
  *
  * <p>From level 4, a BNG on the API has a row while a lease or a suspect address has its claim. Each of its calls counts as a

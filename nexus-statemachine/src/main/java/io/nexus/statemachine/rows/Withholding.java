@@ -15,6 +15,9 @@ import java.util.concurrent.TimeUnit;
  * @param dueMillis the time of the next check
  */
 public record Withholding(long owedMillis, long countedMillis, long dueMillis) {
+    /** The wait after silence. */
+    public static final long DAY_MILLIS = TimeUnit.DAYS.toMillis(1);
+
     public static final long CHECK_MILLIS_MAX = TimeUnit.HOURS.toMillis(1);
 
     /** Returns a wait that begins this long after the end of the lease. */

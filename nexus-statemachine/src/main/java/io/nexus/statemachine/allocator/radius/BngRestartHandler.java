@@ -262,6 +262,7 @@ public final class BngRestartHandler {
                     && isBeforeRestart(session, command));
             if (suspicion != null) {
                 sessions.take(session -> isLeftBehind(session, ended, lease.row(), command));
+                sessions.limitWait(suspicion.answerMillis());
             }
         }
         writer.write(lease, sessions.toUsage(lease.row().usage().binding()));

@@ -10,6 +10,7 @@ import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.Suspicion;
+import io.nexus.statemachine.rows.Withholding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -80,6 +81,13 @@ public final class SessionList {
         } else if (liveness.isInDoubt(usage)) {
             doubtSinceMillis = usage.doubtSinceMillis();
         }
+        Withholding wait = former.withholding();
+        limitWait(wait == null ? 0 : Math.max(0, former.endedAtMillis() + wait.untilMillis() - liveness.nowMillis()));
+    }
+
+    /** Lets the lease's doubt withhold the address for at most this long from now. */
+    public void limitWait(long millis) {
+        doubtSinceMillis = liveness.withWaitOf(doubtSinceMillis, millis);
     }
 
     public void add(AccountingSession session) {

@@ -6,6 +6,7 @@ import static io.nexus.statemachine.allocator.session.Loops.filter;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.ExpiryLimits;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.ListingMark;
 import io.nexus.statemachine.model.SessionTiming;
@@ -13,6 +14,7 @@ import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.BngPaths;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.ExpiryGuardRow;
+import io.nexus.statemachine.rows.Withholding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -149,6 +151,19 @@ public class SessionLiveness {
     /** Returns when a doubt began that lasts until this time. */
     long doubtBeganMillis(long untilMillis) {
         return Math.max(1, Math.min(nowMillis, untilMillis - guard.limits().silenceMillis()));
+    }
+
+    /**
+     * Backdates a doubt so that a later Stop withholds the address for no longer than this. The day of a {@link Withholding} runs from the
+     * beginning of the doubt, but an Accounting-On calls for a shorter wait, and a wait that is over must not begin again.
+     */
+    long withWaitOf(long doubtSinceMillis, long waitMillis) {
+        boolean applies = doubtSinceMillis != 0
+                && guard.limits().featureLevel() >= FeatureLevel.LEVEL_6
+                && silenceMillis() > Withholding.DAY_MILLIS;
+        return applies
+                ? Math.max(1, Math.min(doubtSinceMillis, nowMillis + waitMillis - Withholding.DAY_MILLIS))
+                : doubtSinceMillis;
     }
 
     public boolean isOverLimit(AccountingSession session) {

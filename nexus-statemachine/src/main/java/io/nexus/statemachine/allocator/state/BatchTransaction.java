@@ -392,6 +392,7 @@ public final class BatchTransaction implements AutoCloseable {
                 && !BngIndex.isMarked(row)) {
             waits.onMarkRemoved(unitState);
         }
+        guard.touchWithheld(unitState.pool(), unitState.former());
         unitState.pool().gatewayIds().changed(unitState.unit(), unitState.currentRow(), row);
         unitState.pool().widePrefixes().changed(unitState.unit(), unitState.currentRow(), row);
         if (unitState.pool().bngs().changed(unitState.unit(), unitState.currentRow(), row)) {

@@ -1,6 +1,7 @@
 package io.nexus.statemachine.allocator.state;
 
 import io.nexus.statemachine.allocator.index.BngIndex;
+import io.nexus.statemachine.allocator.index.HoldIndex;
 import io.nexus.statemachine.allocator.session.ReportInterval;
 import io.nexus.statemachine.allocator.session.SegmentRules;
 import io.nexus.statemachine.allocator.session.SessionLiveness;
@@ -305,13 +306,16 @@ public final class BngTable {
                 row.paths());
     }
 
-    /** Counts the leases and sessions of the touched BNGs. A BNG without sessions or claims in the pool loses its row. */
-    void recount(int instance, BngIndex index, SegmentRules rules) {
+    /** Counts the leases and sessions of the touched BNGs. A BNG without sessions, claims or withheld addresses in the pool loses its row. */
+    void recount(int instance, BngIndex index, HoldIndex holds, SegmentRules rules) {
         for (Bng bng : uncounted) {
             BngRow row = Invariant.present(rows.remove(bng), "a touched BNG of pool %d has no row", instance);
             withAlias.remove(bng);
             long leases = index.unitsOf(bng).getLongCardinality();
-            BngRow next = leases == 0 && !(bng.isOnApi() && index.claims().contains(bng.name()))
+            BngRow next = leases == 0
+                            && (bng.isOnApi()
+                                    ? !index.claims().contains(bng.name())
+                                    : holds.withheldFor(bng).isEmpty())
                     ? null
                     : new BngRow(
                             bng,

@@ -27,6 +27,7 @@ import io.nexus.statemachine.rows.ClockRow;
 import io.nexus.statemachine.rows.ExpiryGuardRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.rows.Suspicion;
 import io.nexus.statemachine.rows.UnitRow;
 import io.nexus.statemachine.storage.RowUpdate;
 import java.util.List;
@@ -364,6 +365,17 @@ public final class ExpiryGuard {
         }
     }
 
+    /** Has the row of a RADIUS BNG deleted if only this withheld address has kept it. */
+    void touchWithheld(PoolState pool, @Nullable FormerRow former) {
+        Suspicion suspicion = former == null || former.withholding() == null ? null : former.suspicion();
+        BngRow bng = suspicion == null || suspicion.isOfClaims()
+                ? null
+                : pool.bngTable().get(suspicion.bng());
+        if (bng != null && bng.leases() == 0) {
+            bngs(pool).touch(bng.bng(), 0, nowMillis);
+        }
+    }
+
     /** Does the same for the BNGs of the row's claims. The count of a busy one waits, so that an allocation writes no further row. */
     void touchClaimants(PoolState pool, @Nullable UnitRow unitRow) {
         ClaimIndex index = pool.bngs().claims();
@@ -456,7 +468,7 @@ public final class ExpiryGuard {
     }
 
     private void recountBngs() {
-        touched.forEach((instance, pool) -> pool.bngTable().recount(instance, pool.bngs(), rules()));
+        touched.forEach((instance, pool) -> pool.bngTable().recount(instance, pool.bngs(), pool.holds(), rules()));
     }
 
     /** Appends this batch's changes to the guard's row and the BNG rows. */

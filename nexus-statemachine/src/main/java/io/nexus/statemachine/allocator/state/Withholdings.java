@@ -1,6 +1,7 @@
 package io.nexus.statemachine.allocator.state;
 
 import static io.nexus.statemachine.allocator.session.Loops.any;
+import static io.nexus.statemachine.rows.Withholding.DAY_MILLIS;
 
 import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.model.Bng;
@@ -13,7 +14,6 @@ import io.nexus.statemachine.rows.Suspicion;
 import io.nexus.statemachine.rows.Withholding;
 import java.util.Comparator;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,8 +30,6 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public record Withholdings(BatchTransaction transaction) {
-    private static final long DAY_MILLIS = TimeUnit.DAYS.toMillis(1);
-
     /** The most addresses without a Start that one user name withholds, so that one router cannot block a pool. */
     private static final int UNSTARTED_MAX = 4;
 
@@ -189,7 +187,8 @@ public record Withholdings(BatchTransaction transaction) {
         if (suspicion.cause().needsAccounting()) {
             BngRow bng = rowOf(pool, suspicion.bng());
             // Without a session that sends Interim-Updates, the pool cannot see whether the accounting works.
-            boolean cannotBeHeard = bng == null || (bng.observedMillis() == 0 && !bng.isSilent(now));
+            boolean cannotBeHeard =
+                    bng == null || bng.leases() == 0 || (bng.observedMillis() == 0 && !bng.isSilent(now));
             if ((cannotBeHeard && now - Math.max(former.endedAtMillis(), guard.unheardUntilMillis(now)) >= DAY_MILLIS)
                     || (!guard.limits().keepsSilentBngs()
                             && elapsedMillis(former) >= guard.limits().silenceMillis())) {

@@ -85,7 +85,7 @@ final class BngDirectory {
 
     void forget(int instance) {
         intervals.forget(instance);
-        ofPool(instance).forEach(row -> setRelayRow(row.bng(), instance, null));
+        byPool.getOrDefault(instance, Map.of()).values().forEach(row -> setRelayRow(row.bng(), instance, null));
         byPool.remove(instance);
     }
 
@@ -97,11 +97,19 @@ final class BngDirectory {
 
     @Nullable
     BngRow get(int instance, Bng bng) {
-        return byPool.getOrDefault(instance, Map.of()).get(ByteBuffer.wrap(BngRow.key(instance, bng)));
+        BngRow row = byPool.getOrDefault(instance, Map.of()).get(ByteBuffer.wrap(BngRow.key(instance, bng)));
+        return row != null && usesPool(row) ? row : null;
+    }
+
+    /** The row of a RADIUS BNG without leases only receives relayed heartbeats. No accounting is due, so that BNG is not silent. */
+    private static boolean usesPool(BngRow row) {
+        return row.leases() > 0 || row.bng().isOnApi();
     }
 
     List<BngRow> ofPool(int instance) {
-        return List.copyOf(byPool.getOrDefault(instance, Map.of()).values());
+        return byPool.getOrDefault(instance, Map.of()).values().stream()
+                .filter(BngDirectory::usesPool)
+                .toList();
     }
 
     Map<Integer, BngRow> ofBng(Bng bng) {
@@ -109,7 +117,7 @@ final class BngDirectory {
         ByteBuffer key = ByteBuffer.wrap(BngRow.key(0, bng));
         byPool.forEach((instance, rows) -> {
             BngRow row = rows.get(key.putInt(1, instance));
-            if (row != null) {
+            if (row != null && usesPool(row)) {
                 found.put(instance, row);
             }
         });
