@@ -20,7 +20,10 @@ public record RemoteAccessAdvice(HostPort grpcAddr) {
         String address = source.getHostAddress().replaceFirst("%.*", "");
         return "This node has no security settings, so it serves a caller without a credential only from loopback, and"
                 + " this request came " + (request.isForwarded() ? "through a proxy at " : "from ") + address
-                + ". To admit that address, " + grant(address + (source instanceof Inet4Address ? "/32" : "/128"))
+                + (request.isForwarded()
+                        ? ". Give the client an API key from `nexus key create NAME --role bng`. To admit everybody who can reach that proxy, "
+                        : ". To admit that address, ")
+                + grant(address + (source instanceof Inet4Address ? "/32" : "/128"))
                 + ". To admit everybody, restart the node with NEXUS_AUTH=off.";
     }
 

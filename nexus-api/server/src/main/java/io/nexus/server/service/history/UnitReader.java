@@ -436,7 +436,7 @@ public final class UnitReader {
                             + String.join("; ", claims.clauses(keeping, former.holder())),
                     new UnitView.Suspect(suspicion.cause(), bng, -1));
         }
-        explanation += (reservedUntil == 0 ? "" : "; withheld from other lines until " + formatTime(reservedUntil))
+        explanation += (reservedUntil == 0 ? "" : "; withheld from other user names until " + formatTime(reservedUntil))
                 + "; until " + formatTime(former.freeAtMillis())
                 + ", another line gets it only if no other address is left";
         return new Description(
