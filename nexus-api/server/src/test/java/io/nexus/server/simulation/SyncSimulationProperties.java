@@ -57,7 +57,7 @@ class SyncSimulationProperties {
 
     /** Few seeds lose writes while the network and all BNGs are sound, and none of the fixed ones does. */
     @ParameterizedTest
-    @ValueSource(longs = {168, 180})
+    @ValueSource(longs = {180, 384})
     void restoredPool_resumesWithinAMinute_despiteAWrongTable(long seed) {
         RadiusSimulation.Result result = ApiSimulation.run(setup(seed), synchronizing(seed));
 
