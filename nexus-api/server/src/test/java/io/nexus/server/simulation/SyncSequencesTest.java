@@ -59,6 +59,21 @@ class SyncSequencesTest {
     }
 
     @Test
+    void secondAttemptToMove_endsTheEarlierSession_althoughTheLeaseHadReturnedToIt() {
+        ApiReply stale = allocate("a");
+        allocate("b");
+        table("b");
+        table("b");
+        assertThat(table("a", stale)).isEmpty();
+
+        table("b", allocate("b"));
+
+        assertThat(sync("a", null).getEndList())
+                .extracting(SessionEnd::getReason)
+                .containsExactly("MOVED");
+    }
+
+    @Test
     void standbyWhoseTableCrossesTheReleaseOfTheFailedBng_getsTheLease() {
         ApiReply running = allocate("a");
         TablePage crossing = read("b", running);

@@ -96,8 +96,10 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
         String gateway = at.gateway();
         Claims others = replacingAt(claims, gateway);
         Claim latest = claims.newest(claim -> claim.isAt(gateway));
-        Claim session =
-                claims.newest(claim -> claim.isAt(gateway) && claim.isHolders(State.ACTIVE) && claim.mayContinue());
+        Claim session = claims.newest(claim -> claim.isAt(gateway)
+                && claim.isHolders(State.ACTIVE)
+                && claim.mayContinue()
+                && !hasLostLease(claim, claims));
         GrantRule rule = judge(session, others);
         claims().announce(rule, lease, lease.row().holder().subscriber(), gateway);
         int generation = lease.row().generation();
@@ -122,6 +124,14 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
         renewHandler.renewIfPermanent(lease);
         followDevice(lease, mac == 0 && sameLine != null ? sameLine.mac() : mac);
         claims().write(lease, others.plus(LeaseClaims.claimOf(lease.row(), grant)), generation);
+    }
+
+    /** True if the claim has ended without proof, and another BNG's session has the lease now. The claim keeps its state then. */
+    private boolean hasLostLease(Claim claim, Claims claims) {
+        return transaction.rules().movesAfterEndedClaim()
+                && claim.end() != Claim.End.NONE
+                && claims.has(other ->
+                        !other.isAt(claim.gateway()) && other.isHolders(State.ACTIVE) && other.end() == Claim.End.NONE);
     }
 
     /**

@@ -5,6 +5,11 @@ import io.nexus.statemachine.allocator.session.SegmentRules;
 /** What a segment at feature level 5 does differently. */
 class Level5SegmentRules extends SegmentRules {
     @Override
+    public boolean movesAfterEndedClaim() {
+        return false;
+    }
+
+    @Override
     public boolean withholdsWithoutProof() {
         return false;
     }

@@ -18,6 +18,11 @@ public class SegmentRules {
         return true;
     }
 
+    /** A grant to a BNG whose own claim has ended is a move if the lease has returned to another BNG's session. */
+    public boolean movesAfterEndedClaim() {
+        return true;
+    }
+
     /** An address whose session may still be running goes to no other user name, even if the pool has no other address. */
     public boolean withholdsWithoutProof() {
         return true;
