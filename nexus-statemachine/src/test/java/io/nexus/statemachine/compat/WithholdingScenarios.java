@@ -9,9 +9,14 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.ListingStep.Action;
+import io.nexus.statemachine.model.AllocPolicy;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.ExpiryLimits;
+import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.PoolTerms;
+import io.nexus.statemachine.model.Thresholds;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -23,6 +28,10 @@ import java.util.stream.Stream;
 final class WithholdingScenarios {
     private static final int DAY_SECONDS = 86_400;
 
+    /** A hold would refuse a request that names the address before the wait does. */
+    private static final PoolTerms WITHOUT_HOLDS =
+            new PoolTerms(AllocPolicy.ROTATE, HoldPolicy.SOFT, 0, 0, 86_400, 60, 0, 86_400, false, Thresholds.NONE);
+
     private final Scenario s;
     private final CommandScript script;
     private final ScenarioPool pool;
@@ -33,7 +42,10 @@ final class WithholdingScenarios {
     private WithholdingScenarios(Scenario s, String addresses, int silenceSeconds) {
         this.s = s;
         script = s.script();
-        pool = new ScenarioPool(script, Scenario.POOL + 1, ScenarioPool.spec(addresses, 180));
+        pool = new ScenarioPool(
+                script,
+                Scenario.POOL + 1,
+                PoolSpecs.pool("q", addresses, PoolSpec.DEFAULT_SPACE, 32, 180, WITHOUT_HOLDS));
         Command limits = new ExpiryCommand.SetLimits(
                 new ExpiryLimits(1_000L * silenceSeconds, 0).at(HighestLevels.EXPIRY, false));
         script.accept(new DedupCommand.Once(limits, 7));
@@ -53,6 +65,8 @@ final class WithholdingScenarios {
     static Stream<CommandLog> logs() {
         return Stream.of(
                         Scenario.logs("withheld-after-silence", s -> new WithholdingScenarios(s).afterSilence()),
+                        Scenario.logs("withheld-overdue-lease", s -> new WithholdingScenarios(s).overdueLease()),
+                        Scenario.logs("withheld-static-address", s -> new WithholdingScenarios(s).staticAddress()),
                         Scenario.logs("end-of-withholding", s -> new WithholdingScenarios(s).endOfWait()),
                         Scenario.logs("withheld-after-claim", s -> new WithholdingScenarios(s).afterClaimedEnd()),
                         Scenario.logs("withheld-after-rollback", s -> new WithholdingScenarios(s).afterRollback()),
@@ -94,6 +108,29 @@ final class WithholdingScenarios {
                 () -> pool.renewingSession().of("john").importLease(false));
     }
 
+    /** A newcomer finds the pool full, but for a lease whose Expire command has yet to be applied. */
+    private void overdueLease() {
+        connect(witness);
+        ApiSession session = pool.renewingSession();
+        s.oneStepOf(session::allocate, () -> session.importLease(true), () -> connect(jane));
+        report(1, witness);
+        s.maybe(jane::update);
+        report(s.oneOf(List.of(4, 8)), witness);
+        ApiSession john = session.of("john").at("bng-2");
+        john.namesAddress = s.oneOf(List.of(false, true));
+        john.allocate();
+    }
+
+    /** Jane's withheld address becomes the static one of another user name, which may differ from hers only by a realm. */
+    private void staticAddress() {
+        loseJanesReports();
+        RadiusSession next = jane.next("s2");
+        next.holder = Identity.of(s.oneOf(List.of("john", "jane@isp.example", "jane")));
+        next.set(MAC, 2);
+        s.maybe(() -> pool.reserveFor(next.holder.subscriber()));
+        s.oneStepOf(next::logIn, next::allocate);
+    }
+
     /** An event ends, shortens, prolongs or pauses the wait of Jane's address. */
     private void endOfWait() {
         loseJanesReports();
@@ -101,6 +138,10 @@ final class WithholdingScenarios {
                 jane::stop,
                 pool::releaseSuspects,
                 () -> script.apply(jane.bngRestart(false, true)),
+                () -> {
+                    jane.delayMillis = 300_000; // the restart precedes Jane's last report
+                    script.apply(jane.bngRestart(false, true));
+                },
                 () -> sendTable(new Listing(pool)),
                 () -> {
                     Listing listing = Listing.optedIn(pool);
@@ -145,6 +186,7 @@ final class WithholdingScenarios {
         s.usually(this::loseJanesReports);
         RadiusSession redial = jane.next("s2");
         s.oneStepOf(redial::logIn, redial::logInWithOffer);
+        s.maybe(jane.next("s3")::logIn);
         s.usually(redial::rollBack);
         admitNewcomerAfter(s.oneOf(List.of(4, 12)));
     }
