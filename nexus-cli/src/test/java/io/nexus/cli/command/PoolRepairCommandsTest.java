@@ -135,7 +135,7 @@ class PoolRepairCommandsTest {
     }
 
     @Test
-    void shrinkAndDeletion_doNotWaitForTheSessionsOfReleasedLeases() {
+    void shrinkAndDeletion_waitForTheSessionsOfReleasedLeases() {
         nexus.ok("pool create lofts --cidr 10.19.0.0/24 --ttl 3600");
         for (String address : List.of("10.19.0.2", "10.19.0.200")) {
             startSession("bng-19", address);
@@ -143,9 +143,13 @@ class PoolRepairCommandsTest {
         }
         nexus.ok("pool update lofts --cidr 10.19.0.0/25");
 
+        assertThat(nexus.ok("pool show lofts")).contains("finishing once no address outside is suspect");
+        assertThat(nexus.ok("pool release-suspects lofts")).contains("released 1 suspect address");
         await().atMost(Duration.ofMinutes(1))
                 .untilAsserted(() -> assertThat(nexus.ok("pool show lofts")).doesNotContain("shrinking"));
         assertThat(nexus.ok("explain 10.19.0.2")).contains("possibly still used");
+        assertThat(nexus.run(ExitCode.REFUSED, "pool delete lofts")).contains("nexus pool release-suspects lofts");
+        nexus.ok("pool release-suspects lofts");
         nexus.ok("pool delete lofts");
     }
 

@@ -238,6 +238,7 @@ class PoolSplitterTest {
                 .allocations()
                 .forEach(held -> nexus.ok("release bob --pool " + id + " --iaid " + held.getIaid()));
         client.catalogue().deleteGroup("all17").join();
+        nexus.ok("pool release-suspects " + id); // the released addresses are withheld, which delays the deletion
         nexus.ok("pool delete " + id);
 
         try (ImportReceipts written = new ImportReceipts(receipts)) {
