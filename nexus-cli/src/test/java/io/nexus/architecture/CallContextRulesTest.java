@@ -21,6 +21,7 @@ import io.nexus.server.service.access.CallContextFactory;
 import io.nexus.server.service.allocation.BindingSweeper;
 import io.nexus.server.service.directory.PoolDirectory;
 import io.nexus.server.service.directory.PoolResolver;
+import io.nexus.server.service.pool.LostWriteAlarm;
 import io.nexus.server.service.pool.ShrinkMonitor;
 import io.nexus.statemachine.command.Command;
 
@@ -38,11 +39,12 @@ class CallContextRulesTest {
             .or(JavaClass.Predicates.assignableTo(PoolDirectory.class))
             .or(JavaClass.Predicates.assignableTo(CommandIds.class));
 
-    /** The last two classes are the node's internal tasks. */
+    /** The last three classes are the node's internal tasks. */
     private static final DescribedPredicate<JavaClass> CREATE_CONTEXTS = belongToAnyOf(
             CallContextFactory.class,
             CallContext.class,
             AccessControl.class,
+            LostWriteAlarm.class,
             ShrinkMonitor.class,
             SessionRecordCloser.class);
 

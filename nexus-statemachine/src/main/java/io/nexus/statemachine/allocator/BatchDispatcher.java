@@ -60,8 +60,8 @@ import io.nexus.statemachine.command.StaticCommand;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AllocPolicy;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.LoginAttempt;
+import io.nexus.statemachine.model.LossCause;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.storage.RowUpdate;
@@ -391,7 +391,9 @@ final class BatchDispatcher {
             return outcome;
         } else if (command instanceof LearningCommand.End) {
             return sync.gained().end(pool) ? Accepted.CHANGED : outcome;
-        } else if (accepted.changed() && command.requiredFeatureLevel() >= FeatureLevel.LEVEL_6) {
+        } else if (accepted.changed()
+                && command instanceof LearningCommand.Begin begin
+                && begin.cause() != LossCause.UNSTATED) {
             sync.gained().awaitOperator(pool);
         }
         return outcome;

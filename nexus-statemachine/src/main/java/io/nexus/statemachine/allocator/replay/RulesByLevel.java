@@ -68,6 +68,7 @@ public final class RulesByLevel {
         return switch (guard.limits().featureLevel()) {
             case FeatureLevel.LEVEL_2 -> new Level2Liveness(nowMillis, guard, bngs);
             case FeatureLevel.LEVEL_3 -> new Level3Liveness(nowMillis, guard, bngs);
+            case FeatureLevel.LEVEL_4, FeatureLevel.LEVEL_5 -> new Level5Liveness(nowMillis, guard, bngs);
             default -> new SessionLiveness(nowMillis, guard, bngs);
         };
     }

@@ -6,7 +6,6 @@ import static io.nexus.statemachine.allocator.session.Loops.filter;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.ExpiryLimits;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.ListingMark;
 import io.nexus.statemachine.model.SessionTiming;
@@ -157,11 +156,8 @@ public class SessionLiveness {
      * Backdates a doubt so that a later Stop withholds the address for no longer than this. The day of a {@link Withholding} runs from the
      * beginning of the doubt, but an Accounting-On calls for a shorter wait, and a wait that is over must not begin again.
      */
-    long withWaitOf(long doubtSinceMillis, long waitMillis) {
-        boolean applies = doubtSinceMillis != 0
-                && guard.limits().featureLevel() >= FeatureLevel.LEVEL_6
-                && silenceMillis() > Withholding.DAY_MILLIS;
-        return applies
+    protected long withWaitOf(long doubtSinceMillis, long waitMillis) {
+        return doubtSinceMillis != 0 && silenceMillis() > Withholding.DAY_MILLIS
                 ? Math.max(1, Math.min(doubtSinceMillis, nowMillis + waitMillis - Withholding.DAY_MILLIS))
                 : doubtSinceMillis;
     }
