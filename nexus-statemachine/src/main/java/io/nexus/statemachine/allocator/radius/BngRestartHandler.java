@@ -34,6 +34,7 @@ import io.nexus.statemachine.model.SessionTiming;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.LineKeys;
 import io.nexus.statemachine.rows.Suspicion;
+import io.nexus.statemachine.rows.Withholding;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -262,7 +263,10 @@ public final class BngRestartHandler {
                     && isBeforeRestart(session, command));
             if (suspicion != null) {
                 sessions.take(session -> isLeftBehind(session, ended, lease.row(), command));
-                sessions.limitWait(suspicion.answerMillis());
+                // An earlier doubt may concern a session at another BNG, so the rest of its day stays.
+                long earlierMillis =
+                        lease.row().usage().doubtSinceMillis() + Withholding.DAY_MILLIS - transaction.clockMillis();
+                sessions.limitWait(Math.max(suspicion.answerMillis(), earlierMillis));
             }
         }
         writer.write(lease, sessions.toUsage(lease.row().usage().binding()));
