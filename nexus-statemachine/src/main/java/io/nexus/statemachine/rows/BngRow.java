@@ -172,6 +172,11 @@ public record BngRow(
         return Math.max(Math.max(reportedAtMillis, heard.untilMillis), failover.loginAtMillis());
     }
 
+    /** False for a RADIUS BNG without leases, whose row only receives relayed heartbeats. No accounting is due from it. */
+    public boolean usesPool() {
+        return leases > 0 || bng.isOnApi();
+    }
+
     /** The time within which a live session of the pool is expected to report. */
     public long expectedMillis() {
         return Math.max(requestedMillis, heard.longestWaitMillis);

@@ -149,7 +149,7 @@ public final class LocalDirectory implements PoolDirectory {
                 }
             });
         }
-        return found;
+        return found.stream().filter(BngRow::usesPool).toList();
     }
 
     /** While the condition holds, the directory acts like a replica that lacks the holders of static addresses. */
@@ -193,6 +193,13 @@ public final class LocalDirectory implements PoolDirectory {
 
     @Override
     public Map<Integer, BngRow> poolsOf(Bng bng) {
+        Map<Integer, BngRow> found = relayRowsOf(bng);
+        found.values().removeIf(row -> !row.usesPool());
+        return found;
+    }
+
+    @Override
+    public Map<Integer, BngRow> relayRowsOf(Bng bng) {
         Map<Integer, BngRow> found = new TreeMap<>();
         for (PoolEntry pool : all()) {
             byte[] row = store.segment(pool.segment()).get(BngRow.key(pool.instance(), bng));

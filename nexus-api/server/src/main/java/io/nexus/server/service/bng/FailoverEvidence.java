@@ -109,10 +109,10 @@ public final class FailoverEvidence {
                         || (!times.isEmpty() && isWithinWait(times.get(0)) && wasUnusuallyQuietAt(times.get(0))));
     }
 
-    /** True if a subscriber of the BNG was recently refused elsewhere, and neither a packet nor the failover has followed. */
+    /** True if a subscriber of the BNG was recently refused elsewhere, and neither a packet nor the failover has followed or is about to. */
     public boolean locksSubscribersOut() {
         long since = Math.max(Math.max(heardAtMillis, failedAtMillis()), nowMillis - FailoverSigns.RECENT_MILLIS);
-        return rows.stream().anyMatch(row -> row.failover().refusedAtMillis() > since);
+        return !isUndecided() && rows.stream().anyMatch(row -> row.failover().refusedAtMillis() > since);
     }
 
     private long failedAtMillis() {

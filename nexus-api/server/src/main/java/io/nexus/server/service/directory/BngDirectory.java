@@ -98,17 +98,12 @@ final class BngDirectory {
     @Nullable
     BngRow get(int instance, Bng bng) {
         BngRow row = byPool.getOrDefault(instance, Map.of()).get(ByteBuffer.wrap(BngRow.key(instance, bng)));
-        return row != null && usesPool(row) ? row : null;
-    }
-
-    /** The row of a RADIUS BNG without leases only receives relayed heartbeats. No accounting is due, so that BNG is not silent. */
-    private static boolean usesPool(BngRow row) {
-        return row.leases() > 0 || row.bng().isOnApi();
+        return row != null && row.usesPool() ? row : null;
     }
 
     List<BngRow> ofPool(int instance) {
         return byPool.getOrDefault(instance, Map.of()).values().stream()
-                .filter(BngDirectory::usesPool)
+                .filter(BngRow::usesPool)
                 .toList();
     }
 
@@ -117,7 +112,7 @@ final class BngDirectory {
         ByteBuffer key = ByteBuffer.wrap(BngRow.key(0, bng));
         byPool.forEach((instance, rows) -> {
             BngRow row = rows.get(key.putInt(1, instance));
-            if (row != null && usesPool(row)) {
+            if (row != null && row.usesPool()) {
                 found.put(instance, row);
             }
         });

@@ -38,6 +38,7 @@ class BngFailoverHttpTest extends RadiusHttpTestBase {
         List<RadiusLine> lines = connect("10.1.0.0/27", ADDRESSES);
         IntStream.range(0, ADDRESSES)
                 .forEach(number -> assertThat(moved(number).access().status()).isNotEqualTo(200));
+        assertThat(alerts()).doesNotContain("BNG_FAILOVER_BLOCKED");
         http.cluster.passSeconds(30);
 
         for (int number = 0; number < ADDRESSES; number++) {
