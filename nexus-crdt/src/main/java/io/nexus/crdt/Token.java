@@ -10,11 +10,14 @@ import java.util.Optional;
  * @param stream the segment number, 0 to 65535
  * @param incarnation the stream's epoch, not negative
  * @param seq the sequence number in the stream, not negative
- * @param issuer 15 bits that identify the cluster which has acknowledged the write; 0 if unknown
+ * @param issuer a checksum of 15 bits over the other fields and the tag of the cluster that has acknowledged the write; 0 if unknown
  */
 public record Token(int stream, int incarnation, long seq, int issuer) {
     private static final int BYTES = 2 + 4 + 8;
     private static final int ISSUER_MAX = 0x7fff;
+
+    /** The largest prime of 15 bits. Because it is a prime, one wrong character in the sequence number always changes the checksum. */
+    private static final int CHECKSUM_MODULUS = 32_749;
 
     /** In the text, the issuer and a set sign bit take the upper half of the incarnation. */
     private static final int ISSUED_INCARNATION_MAX = 0xffff;
@@ -35,9 +38,11 @@ public record Token(int stream, int incarnation, long seq, int issuer) {
     /** Returns the token as the cluster with this tag issues it. The tag 0 identifies no cluster. */
     public Token issuedBy(int clusterTag) {
         boolean isKnown = clusterTag != 0 && incarnation <= ISSUED_INCARNATION_MAX;
-        return new Token(stream, incarnation, seq, isKnown ? 1 + Math.floorMod(clusterTag, ISSUER_MAX) : 0);
+        long sum = clusterTag + 8_191L * stream + 257L * incarnation + seq % CHECKSUM_MODULUS;
+        return new Token(stream, incarnation, seq, isKnown ? 1 + Math.floorMod(sum, CHECKSUM_MODULUS) : 0);
     }
 
+    /** Returns false for a token of another cluster, and for one that was damaged or mistyped. */
     public boolean isIssuedBy(int clusterTag) {
         return issuer != 0 && equals(issuedBy(clusterTag));
     }

@@ -1,5 +1,6 @@
 package io.nexus.server.radius.packet;
 
+import java.util.zip.CRC32C;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.codec.MalformedBytesException;
@@ -34,7 +35,8 @@ public record ClassAttribute(
     /**
      * What lets a cluster recognize a lease that it has granted and forgotten.
      *
-     * @param clusterTag identifies the cluster, and is never 0
+     * @param clusterTag identifies the cluster. It is stored XORed with a checksum of the whole attribute, so that a damaged attribute
+     *     appears to come from another cluster and proves nothing.
      * @param grants one for each lease
      */
     public record Stamp(int clusterTag, long grantedSeconds, List<Grant> grants) {}
@@ -73,14 +75,25 @@ public record ClassAttribute(
 
     /** Returns the attribute's value in {@code 0x} hex, the form in which FreeRADIUS takes octets. */
     public String value() {
+        byte[] bytes = encode(stamp == null ? 0 : stamp.clusterTag ^ checksum());
+        String text = PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+        return "0x" + HexFormat.of().formatHex(text.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    private byte[] encode(int storedTag) {
         ByteWriter bytes = new ByteWriter().u64(login).vint31(leases.size());
         leases.forEach(lease -> bytes.vint31(lease.instance).vint(lease.unit));
         if (stamp != null) {
-            bytes.u32(Integer.toUnsignedLong(stamp.clusterTag)).vint(stamp.grantedSeconds);
+            bytes.u32(Integer.toUnsignedLong(storedTag)).vint(stamp.grantedSeconds);
             stamp.grants.forEach(grant -> bytes.vint31(grant.generation).vint31(grant.incarnation));
         }
-        String text = PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.toByteArray());
-        return "0x" + HexFormat.of().formatHex(text.getBytes(StandardCharsets.US_ASCII));
+        return bytes.toByteArray();
+    }
+
+    private int checksum() {
+        CRC32C crc = new CRC32C();
+        crc.update(encode(0));
+        return (int) crc.getValue();
     }
 
     private static Lease lease(Allocation allocation) {
@@ -97,7 +110,11 @@ public record ClassAttribute(
             }
             Stamp stamp = bytes.remaining() == 0 ? null : readStamp(bytes, leases.size());
             bytes.end();
-            return new ClassAttribute(login, leases, stamp);
+            ClassAttribute stored = new ClassAttribute(login, leases, stamp);
+            return stamp == null
+                    ? stored
+                    : new ClassAttribute(
+                            login, leases, new Stamp(stamp.clusterTag ^ stored.checksum(), stamp.grantedSeconds, stamp.grants));
         } catch (MalformedBytesException | IllegalArgumentException e) {
             return NONE; // the report is matched by its other attributes
         }

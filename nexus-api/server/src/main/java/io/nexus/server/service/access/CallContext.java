@@ -80,6 +80,11 @@ public final class CallContext implements CommandRouter.Origin {
         return role == Role.PROVISIONER;
     }
 
+    /** Returns whether the caller needs no credential, or has a role that may allocate in the pools of its scope. */
+    public boolean mayAllocate() {
+        return role == null || role == Role.BNG || role == Role.PROVISIONER || role == Role.ADMIN;
+    }
+
     /** Completes if the caller's credential may still write. A write that bypasses Raft must wait for this. */
     public CompletableFuture<Void> confirmCredential() {
         return fence.confirm(author, deadlineNanos);

@@ -41,12 +41,13 @@ public final class LostWriteAlarm implements AutoCloseable {
 
     /**
      * Handles a token whose write the leader lacks. Only a token of this cluster proves anything, and it affects only the caller's pools
-     * in the token's segment. Never fails, because the client will show the token again.
+     * in the token's segment. A caller that may only read is ignored, because it must not be able to stop a pool's allocations. Never
+     * fails, because the client will show the token again.
      *
      * @param poolId the pool or pool group that the lookup has named, or null
      */
     public CompletableFuture<?> onUnreachedToken(Token token, @Nullable String poolId, CallContext context) {
-        if (!token.isIssuedBy(router.clusterTag())) {
+        if (!context.mayAllocate() || !token.isIssuedBy(router.clusterTag())) {
             return CompletableFuture.completedFuture(null);
         }
         PoolEntry named = poolId == null ? null : context.directory().byId(poolId);

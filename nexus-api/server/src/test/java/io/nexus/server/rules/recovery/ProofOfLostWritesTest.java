@@ -2,6 +2,10 @@ package io.nexus.server.rules.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.EnumSource;
+import java.util.HexFormat;
+import io.nexus.statemachine.model.Role;
+import io.nexus.cluster.raft.Author;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.Token;
 import io.nexus.server.local.LocalCluster;
@@ -147,6 +151,47 @@ class ProofOfLostWritesTest extends RadiusHttpTestBase {
         foreign.report(UPDATE);
 
         assertThat(hasLostWrites()).isFalse();
+    }
+
+    @Test
+    void classWithOneWrongCharacter_isNoProof() {
+        RadiusLine running = withClass();
+        byte[] intact = HexFormat.of().parseHex(running.classValue().substring(2));
+
+        for (int i = 0; i < intact.length; i++) {
+            byte[] damaged = intact.clone();
+            damaged[i] = (byte) (intact[i] == 'P' ? 'Q' : 'P');
+            running.with("Class", "0x" + HexFormat.of().formatHex(damaged)).accounting(UPDATE);
+        }
+
+        assertThat(hasLostWrites()).isFalse();
+    }
+
+    @Test
+    void tokenWithOneWrongCharacter_isNotOfThisCluster() {
+        Token token = new Token(pool().segment(), 1, 52).issuedBy(TAG);
+        String text = token.encode();
+        assertThat(Token.decode(text).orElseThrow().isIssuedBy(TAG)).isTrue();
+
+        for (int i = 0; i < text.length(); i++) {
+            for (char wrong = '-'; wrong <= 'z'; wrong++) {
+                String mistyped = text.substring(0, i) + wrong + text.substring(i + 1);
+                assertThat(Token.decode(mistyped).filter(other -> !other.equals(token) && other.isIssuedBy(TAG)))
+                        .isEmpty();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Role.class)
+    void token_isProofOnlyFromARoleThatMayAllocate(Role role) {
+        CallContext caller = http.cluster.contexts.create(Scope.ALL, Author.NONE, role, LocalCluster.deadlineNanos());
+        try (LostWriteAlarm alarm =
+                new LostWriteAlarm(http.cluster.router, http.cluster.pools.replicaFreshness(), http.cluster.contexts)) {
+            alarm.onUnreachedToken(new Token(pool().segment(), 1, 1_000).issuedBy(TAG), "p", caller).join();
+        }
+
+        assertThat(hasLostWrites()).isEqualTo(List.of(Role.BNG, Role.PROVISIONER, Role.ADMIN).contains(role));
     }
 
     @Test
