@@ -409,7 +409,12 @@ final class BatchDispatcher {
     private void onPoolChanged(
             PoolState pool, @Nullable AddressPlan earlier, List<SyncCommand.Lister> listers, boolean isAfterLoss) {
         sync.onPoolChanged(pool, earlier, listers);
-        boolean hasOwnLoss = transaction.rules().vouchesAfterLostWrites() && !state.poolsWithLosses.isEmpty();
+        long now = transaction.clockMillis();
+        boolean hasOwnLoss = transaction.rules().vouchesAfterLostWrites()
+                && (pool.lostWrites().row().delaysOwnGrowth(now)
+                        || state.poolsWithLosses.stream()
+                                .map(pools::get)
+                                .anyMatch(other -> other.lostWrites().row().delaysAllGrowth(now)));
         if ((isAfterLoss || hasOwnLoss) && !(earlier == null && pool.entry().returning())) {
             sync.gained().begin(pool, earlier);
         }

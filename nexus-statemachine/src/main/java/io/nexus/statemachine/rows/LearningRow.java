@@ -1,5 +1,6 @@
 package io.nexus.statemachine.rows;
 
+import java.util.concurrent.TimeUnit;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.codec.LeaseUsageCodec;
@@ -25,6 +26,8 @@ public record LearningRow(Loss loss, Phase phase, long untilMillis, List<BngProg
 
     /** While WATCHING, this entry dates the first call or request of any BNG. No BNG has its empty id. */
     public static final Bng FIRST_CALLER = Bng.ofApi("");
+
+    private static final long GROWTH_DELAYED_MILLIS = TimeUnit.DAYS.toMillis(7);
 
     private static final int VERSION = 1;
 
@@ -154,6 +157,19 @@ public record LearningRow(Loss loss, Phase phase, long untilMillis, List<BngProg
     /** True if the pool may have BNGs that the row has no room for. */
     public boolean isFull() {
         return bngs.size() >= FOLLOWED_MAX;
+    }
+
+    /**
+     * True while the addresses that this pool gains have to wait, because the lost writes may have allocated them. The time limit is
+     * needed because a pool without a lease time never leaves AVOIDING by itself.
+     */
+    public boolean delaysOwnGrowth(long nowMillis) {
+        return phase != Phase.OVER && nowMillis - loss.endedMillis < GROWTH_DELAYED_MILLIS;
+    }
+
+    /** True while that also applies to all other pools. A Class or a token must not let one tenant delay the pools of another. */
+    public boolean delaysAllGrowth(long nowMillis) {
+        return delaysOwnGrowth(nowMillis) && loss.cause != LossCause.CLASS && loss.cause != LossCause.TOKEN;
     }
 
     /** Returns the number of losses whose choices the pool avoids. */

@@ -117,11 +117,11 @@ public interface PoolDirectory {
         return null;
     }
 
-    /** Returns whether any pool has yet to return to its usual order after lost writes, whatever the caller's scope. */
+    /** Returns whether the lost writes of any pool {@linkplain LearningRow#delaysAllGrowth delay all growth}, whatever the caller's scope. */
     default boolean distrustsAnyPool() {
         return all().stream()
                 .map(pool -> learning(pool.instance()))
-                .anyMatch(row -> row != null && row.phase() != LearningRow.Phase.OVER);
+                .anyMatch(row -> row != null && row.delaysAllGrowth(nowMillis()));
     }
 
     /** Returns the pool's addresses that wait for BNGs or for an operator. */

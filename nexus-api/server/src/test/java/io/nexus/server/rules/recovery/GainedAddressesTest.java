@@ -238,6 +238,23 @@ class GainedAddressesTest extends RadiusHttpTestBase {
     }
 
     @Test
+    void nothingWaits_aWeekAfterTheLoss_althoughAPoolWithoutTtlKeepsItsReversedOrder() {
+        http.pool("shops", "10.2.0.0/29");
+        repair("shops", "learn");
+        repair("shops", "resume");
+        http.cluster.passSeconds(6 * 86_400);
+        http.pool("early", "10.4.0.0/29");
+        assertThat(allocate("early", "").text("reason")).isEqualTo(WAITS);
+        http.cluster.passSeconds(86_400);
+
+        for (int i = 0; i < 4; i++) { // consecutive pools lie in different segments
+            http.pool("late" + i, "10.3." + i + ".0/29");
+            assertThat(allocate("late" + i, "").status()).isEqualTo(201);
+        }
+        assertThat(http.get("/api/v1/pools/shops").body()).contains("AVOIDING");
+    }
+
+    @Test
     void clusterAtLevel5_writesOnlyTheCommandsOfItsRelease() {
         http.cluster.router.featureLevel(FeatureLevel.LEVEL_5);
         distrustCluster();

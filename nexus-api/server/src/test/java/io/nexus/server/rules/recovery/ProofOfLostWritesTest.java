@@ -91,6 +91,21 @@ class ProofOfLostWritesTest extends RadiusHttpTestBase {
     }
 
     @Test
+    void proofInOnePool_delaysOnlyTheGrowthOfThatPool() {
+        Runnable rollBack = snapshot();
+        RadiusLine forgotten = withClass();
+        rollBack.run();
+        forgotten.report(UPDATE);
+
+        for (int i = 0; i < 4; i++) { // consecutive pools lie in different segments
+            http.pool("other" + i, "10.3." + i + ".0/29", "\"ttl\":180");
+            assertThat(user().query("pool_id=other" + i).access().status()).isEqualTo(200);
+        }
+        http.send("PATCH", "/api/v1/pools/p", "{\"cidr\":\"10.1.0.0/26\"}");
+        assertThat(http.get("/api/v1/pools/p").body()).contains("new addresses wait");
+    }
+
+    @Test
     void classFromTheGapInTheLog_isProof_afterThePoolHasPassedItsGeneration() {
         Runnable rollBack = snapshot();
         http.cluster.passSeconds(60);
