@@ -222,6 +222,11 @@ final class BatchDispatcher {
             learning.onCall(sender);
             sync.gained().onCall(sender.pool(), sender.bng(), sender.synchronizes());
         }
+        if (outcome instanceof Rejected refusal
+                && refusal.reason() == Reason.SEGMENT_RECOVERING
+                && !(command instanceof Command.DryRun)) {
+            CommandScope.allOf(step).forEach(scope -> sync.gained().onRefusal(pools.get(scope.instance()), refusal));
+        }
         return outcome;
     }
 

@@ -15,16 +15,18 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * | version | units | count | for each BNG: gateway id, tenant: u64, since, listed |       numbers are vints
- * version 2 appends | has a report wait: bool | [since, RADIUS until, API until] | unconfirmed |, and needs feature level 6
+ * version 2 appends | has a report wait: bool | [since, RADIUS until, API until] | unconfirmed | has refused: bool |,
+ * and needs feature level 6
  * A list of ranges is its size, and then the first and last unit of each.
  * </pre>
  *
  * @param units the units that no new session gets, ascending; empty once neither {@code bngs} nor {@code reports} is awaited
  * @param reports null unless the pool has gained the units after lost writes
  * @param unconfirmed the units that the pool chooses for no request without a BNG until an operator resumes it, ascending
+ * @param hasRefused whether the pool has refused such a request, which shows that a client is waiting for the operator
  */
 public record AwaitedTablesRow(
-        List<UnitRange> units, List<Awaited> bngs, @Nullable ReportWait reports, List<UnitRange> unconfirmed) {
+        List<UnitRange> units, List<Awaited> bngs, @Nullable ReportWait reports, List<UnitRange> unconfirmed, boolean hasRefused) {
     public static final AwaitedTablesRow NONE = new AwaitedTablesRow(List.of(), List.of());
 
     private static final int VERSION = 1;
@@ -57,7 +59,7 @@ public record AwaitedTablesRow(
     }
 
     public AwaitedTablesRow(List<UnitRange> units, List<Awaited> bngs) {
-        this(units, bngs, null, List.of());
+        this(units, bngs, null, List.of(), false);
     }
 
     /** True if no new session gets the unit. */
@@ -78,6 +80,7 @@ public record AwaitedTablesRow(
                 out.vint(reports.sinceMillis).vint(reports.radiusUntilMillis).vint(reports.apiUntilMillis);
             }
             write(out, unconfirmed);
+            out.bool(hasRefused);
         }
         return out.toByteArray();
     }
@@ -103,8 +106,9 @@ public record AwaitedTablesRow(
         boolean isAfterLoss = version == VERSION_AFTER_LOSS;
         ReportWait reports = isAfterLoss && in.bool() ? new ReportWait(in.vint(), in.vint(), in.vint()) : null;
         List<UnitRange> unconfirmed = isAfterLoss ? readRanges(in) : List.of();
+        boolean hasRefused = isAfterLoss && in.bool();
         in.end();
-        return new AwaitedTablesRow(units, bngs, reports, unconfirmed);
+        return new AwaitedTablesRow(units, bngs, reports, unconfirmed, hasRefused);
     }
 
     private static List<UnitRange> readRanges(ByteReader in) {

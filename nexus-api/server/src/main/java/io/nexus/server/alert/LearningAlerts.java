@@ -56,10 +56,16 @@ final class LearningAlerts {
         return alerts;
     }
 
-    /** True if the pool has allocations but no BNG, so that its clients are probably those that wait for the operator. */
+    /**
+     * True if the pool has refused a request that waits for the operator, or will probably do so because it has allocations but no BNG.
+     * A learning pool has its own alert.
+     */
     private static boolean awaitsOnlyOperator(PoolEntry pool, AwaitedTablesRow waiting, PoolDirectory directory) {
         LearningRow row = directory.learning(pool.instance());
         PoolDirectory.PoolUsage usage = directory.usage(pool.instance());
+        if (waiting.hasRefused()) {
+            return row == null || row.phase() != LearningRow.Phase.LEARNING;
+        }
         return !waiting.unconfirmed().isEmpty()
                 && row != null
                 && (row.phase() == LearningRow.Phase.WATCHING || row.phase() == LearningRow.Phase.AVOIDING)

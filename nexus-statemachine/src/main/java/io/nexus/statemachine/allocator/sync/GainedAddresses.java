@@ -3,6 +3,8 @@ package io.nexus.statemachine.allocator.sync;
 import static io.nexus.statemachine.allocator.session.Loops.all;
 import static io.nexus.statemachine.allocator.session.Loops.any;
 
+import io.nexus.statemachine.command.Outcome.Rejected;
+import io.nexus.statemachine.allocator.state.Rejections;
 import io.nexus.statemachine.allocator.session.SessionLiveness;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.PoolState;
@@ -63,7 +65,7 @@ public final class GainedAddresses {
                         union(row.units(), gained),
                         row.bngs(),
                         new ReportWait(now, 0, 0),
-                        union(row.unconfirmed(), gained)));
+                        union(row.unconfirmed(), gained), row.hasRefused()));
         for (Bng bng : pool.bngs().all()) {
             if (bng.isOnApi()) {
                 onCall(pool, bng, pool.bngs().claims().synchronizes(bng.name()));
@@ -81,7 +83,18 @@ public final class GainedAddresses {
     public void awaitOperator(PoolState pool) {
         AwaitedTablesRow row = pool.awaitedTables();
         List<UnitRange> everything = List.of(new UnitRange(0, pool.plan().unitCount() - 1));
-        awaited.set(pool, new AwaitedTablesRow(row.units(), row.bngs(), row.reports(), everything));
+        awaited.set(pool, new AwaitedTablesRow(row.units(), row.bngs(), row.reports(), everything, row.hasRefused()));
+    }
+
+    /** Records the first refusal of a request that waits for the operator, so that every node can raise an alert. */
+    public void onRefusal(@Nullable PoolState pool, Rejected refusal) {
+        if (pool == null) {
+            return;
+        }
+        AwaitedTablesRow row = pool.awaitedTables();
+        if (!row.unconfirmed().isEmpty() && !row.hasRefused() && refusal.equals(Rejections.awaitsOperator(pool))) {
+            awaited.set(pool, new AwaitedTablesRow(row.units(), row.bngs(), row.reports(), row.unconfirmed(), true));
+        }
     }
 
     /** Ends both waits on the operator's word, or because the pool is sealed. Returns false if the pool has neither. */
@@ -193,6 +206,6 @@ public final class GainedAddresses {
 
     private void set(PoolState pool, @Nullable ReportWait wait) {
         AwaitedTablesRow row = pool.awaitedTables();
-        awaited.set(pool, new AwaitedTablesRow(row.units(), row.bngs(), wait, row.unconfirmed()));
+        awaited.set(pool, new AwaitedTablesRow(row.units(), row.bngs(), wait, row.unconfirmed(), row.hasRefused()));
     }
 }

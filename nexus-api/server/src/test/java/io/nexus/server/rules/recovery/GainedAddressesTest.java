@@ -89,13 +89,19 @@ class GainedAddressesTest extends RadiusHttpTestBase {
     }
 
     @Test
-    void radiusPool_resumesByItself_butNotForBilling() {
+    void radiusPool_resumesByItself_butNotForBilling_whoseFirstRefusalRaisesAnAlert() {
         RadiusLine running = user("p").up();
         repair("p", "learn");
         pass(4, 60, running);
 
         assertThat(user("p").access().status()).isEqualTo(200);
+        assertThat(http.get("/api/v1/alerts").body()).doesNotContain("POOL_LEARNING");
+
         assertThat(allocate("p", "").text("reason")).isEqualTo(WAITS);
+        http.cluster.router.reload();
+        assertThat(http.get("/api/v1/alerts").body()).contains("Pool p chooses no address for clients without a BNG");
+
+        repair("p", "resume");
         assertThat(http.get("/api/v1/alerts").body()).doesNotContain("POOL_LEARNING");
     }
 
