@@ -62,7 +62,12 @@ public record BngRow(
      *     BNG uses an interval of its own or because nothing arrived; 0 if unknown
      * @param longestWaitAtMillis when a wait of about that length was last seen
      */
-    public record Heard(long sinceMillis, long untilMillis, long longestWaitMillis, long longestWaitAtMillis) {}
+    public record Heard(long sinceMillis, long untilMillis, long longestWaitMillis, long longestWaitAtMillis) {
+        /** Returns the length in milliseconds of the part of the period that follows this time; negative if it has ended before. */
+        public long lengthAfter(long millis) {
+            return untilMillis - Math.max(sinceMillis, millis);
+        }
+    }
 
     /**
      * What a pool knows about a BNG on the API from feature level 5 on.

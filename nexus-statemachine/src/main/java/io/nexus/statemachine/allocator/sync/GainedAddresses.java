@@ -182,7 +182,7 @@ public final class GainedAddresses {
         }
         long interval =
                 pool.bngs().longestIntervalMillis(bng, transaction.rules().assumedIntervalMillisMax());
-        return row.heard().untilMillis() - Math.max(row.heard().sinceMillis(), wait.sinceMillis()) >= 2 * interval;
+        return row.heard().lengthAfter(wait.sinceMillis()) >= 2 * interval;
     }
 
     private boolean haveApiBngsReported(PoolState pool, ReportWait wait) {

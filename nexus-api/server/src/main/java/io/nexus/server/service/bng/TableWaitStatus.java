@@ -1,5 +1,7 @@
 package io.nexus.server.service.bng;
 
+import java.util.stream.Stream;
+import io.nexus.statemachine.rows.OptInRow;
 import io.nexus.api.v1.TableWait;
 import io.nexus.cluster.common.Remedy;
 import io.nexus.cluster.metrics.Meters;
@@ -52,19 +54,38 @@ public final class TableWaitStatus {
                         reports == null
                                 ? subject + " for the session table of " + describe(names)
                                         + ", whose sessions may use some of them."
-                                : subject + describe(reports, pool))
+                                : subject + describe(reports, pool, pools, scope))
                 .build();
     }
 
-    private static String describe(ReportWait wait, PoolEntry pool) {
+    /** A limited caller may lack the right to list BNGs, so it gets no names. */
+    private static String describe(ReportWait wait, PoolEntry pool, PoolDirectory pools, Scope scope) {
         long untilMillis = Math.max(wait.radiusUntilMillis(), wait.apiUntilMillis());
-        return " until the pool's BNGs have reported, because lost writes may have allocated them. "
-                + (untilMillis == 0
-                        ? "No BNG has used the pool since. "
-                        : "That takes until about " + Instant.ofEpochSecond(untilMillis / 1_000)
-                                + ", if the BNGs report. ")
-                + "If the addresses have never been in use, run `"
-                + resumeCommand(pool.spec().id()) + "`.";
+        List<String> awaited = scope.isUnlimited() ? awaitedRadiusBngs(wait, pool.instance(), pools) : List.of();
+        String text = " until the pool's BNGs have reported, because lost writes may have allocated them. ";
+        if (untilMillis == 0) {
+            text += "No BNG has used the pool since. ";
+        } else if (untilMillis > pools.nowMillis()) {
+            text += "That takes until about " + Instant.ofEpochSecond(untilMillis / 1_000) + ", if the BNGs report. ";
+        }
+        if (!awaited.isEmpty()) {
+            text += "The pool needs further reports of " + describe(awaited) + ". ";
+        }
+        return text + "If the addresses have never been in use, run `" + resumeCommand(pool.spec().id()) + "`.";
+    }
+
+    /** Returns the RADIUS BNGs that have yet to send two tables, or Interim-Updates for two intervals, as far as their rows show. */
+    private static List<String> awaitedRadiusBngs(ReportWait wait, int instance, PoolDirectory pools) {
+        List<OptInRow> optedIn = pools.optedIn(instance);
+        Stream<String> withTables = optedIn.stream()
+                .filter(row -> row.earlierBegunMillis() <= wait.sinceMillis())
+                .map(OptInRow::label);
+        Stream<String> withAccounting = pools.bngsIn(instance).stream()
+                .filter(row -> !row.bng().isOnApi() && optedIn.stream().noneMatch(each -> each.mayBe(row.bng())))
+                .filter(row -> row.heard().lengthAfter(wait.sinceMillis())
+                        < 2 * (row.observedMillis() > 0 ? row.observedMillis() : row.requestedMillis()))
+                .map(row -> row.bng().name());
+        return Stream.concat(withTables, withAccounting).distinct().sorted().toList();
     }
 
     /** Returns the command with which an operator vouches for the addresses of a pool. */

@@ -136,8 +136,12 @@ class GainedAddressesTest extends RadiusHttpTestBase {
 
         assertThat(allocate("p", "").text("ip")).isEqualTo("10.1.0.4");
         assertThat(fill("p")).containsExactly("10.1.0.5", "10.1.0.6");
+        assertThat(http.get("/api/v1/pools/p").body()).contains("That takes until about", "of BNGs bng-1, bng-2.");
         pass(3, 50, first);
         pass(1, 10, first, second);
+        assertThat(http.get("/api/v1/pools/p").body())
+                .contains("further reports of BNG bng-2.")
+                .doesNotContain("That takes until");
         assertThat(user("p").access().text("reason")).isEqualTo(WAITS);
 
         RadiusLine forgotten = user("p").with(ADDRESS, "10.1.0.8");
