@@ -2,6 +2,7 @@ package io.nexus.server.rules.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import io.nexus.api.v1.ListingRequest;
 import io.nexus.server.local.HttpFixture;
 import io.nexus.server.local.LocalCluster;
@@ -122,6 +123,34 @@ class GainedAddressesTest extends RadiusHttpTestBase {
         pass(2, 60, forgotten);
 
         assertThat(allocate("flats", "").text("reason")).isEqualTo(WAITS);
+        assertThat(fill("flats")).hasSize(4).doesNotContain("10.2.0.2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"flats, 180", "flats, 30", "p, 180", "p, 30"})
+    void createdPool_servesWithinFiveIntervalsOfItsFirstLogin_inWhicheverPoolTheBngReports(String reportedPool, int ttl) {
+        RadiusLine elsewhere = user("p").up();
+        distrustCluster();
+        http.pool("flats", "10.2.0.0/29", "\"ttl\":" + ttl);
+        RadiusLine running = reportedPool.equals("p") ? elsewhere : user("flats").with(ADDRESS, "10.2.0.2");
+        assertThat(user("flats").access().text("reason")).isEqualTo(WAITS);
+
+        pass(5, 60, running);
+
+        assertThat(user("flats").access().status()).isEqualTo(200);
+    }
+
+    @Test
+    void createdPool_servesWithinFiveIntervalsAfterAPauseInTheAccounting() {
+        distrustCluster();
+        http.pool("flats", "10.2.0.0/29", "\"ttl\":30");
+        RadiusLine forgotten = user("flats").with(ADDRESS, "10.2.0.2");
+        pass(5, 10, forgotten);
+        http.cluster.passSeconds(150);
+        assertThat(user("flats").access().text("reason")).isEqualTo(WAITS);
+
+        pass(15, 20, forgotten);
+
         assertThat(fill("flats")).hasSize(4).doesNotContain("10.2.0.2");
     }
 
