@@ -26,7 +26,11 @@ import org.jspecify.annotations.Nullable;
  * @param hasRefused whether the pool has refused such a request, which shows that a client is waiting for the operator
  */
 public record AwaitedTablesRow(
-        List<UnitRange> units, List<Awaited> bngs, @Nullable ReportWait reports, List<UnitRange> unconfirmed, boolean hasRefused) {
+        List<UnitRange> units,
+        List<Awaited> bngs,
+        @Nullable ReportWait reports,
+        List<UnitRange> unconfirmed,
+        boolean hasRefused) {
     public static final AwaitedTablesRow NONE = new AwaitedTablesRow(List.of(), List.of());
 
     private static final int VERSION = 1;

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.rows;
 
-import java.util.concurrent.TimeUnit;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.codec.LeaseUsageCodec;
@@ -9,6 +8,7 @@ import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.LossCause;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Value of a LEARNING row: how far a pool has recovered from a <em>loss</em> of writes. Needs feature level 3. The fields

@@ -60,7 +60,10 @@ record AwaitedTables(RowOverlay rows, long nowMillis) {
         List<UnitRange> units = new ArrayList<>(gained);
         units.addAll(pool.awaitedTables().units());
         AwaitedTablesRow row = pool.awaitedTables();
-        set(pool, new AwaitedTablesRow(AddressPlan.merged(units), bngs, row.reports(), row.unconfirmed(), row.hasRefused()));
+        set(
+                pool,
+                new AwaitedTablesRow(
+                        AddressPlan.merged(units), bngs, row.reports(), row.unconfirmed(), row.hasRefused()));
     }
 
     private static List<UnitRange> unitsAmong(List<UnitRange> gained, PoolState pool, List<Prefix> prefixes) {

@@ -3,11 +3,11 @@ package io.nexus.statemachine.allocator.sync;
 import static io.nexus.statemachine.allocator.session.Loops.all;
 import static io.nexus.statemachine.allocator.session.Loops.any;
 
-import io.nexus.statemachine.command.Outcome.Rejected;
-import io.nexus.statemachine.allocator.state.Rejections;
 import io.nexus.statemachine.allocator.session.SessionLiveness;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.PoolState;
+import io.nexus.statemachine.allocator.state.Rejections;
+import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.Bng;
@@ -65,7 +65,8 @@ public final class GainedAddresses {
                         union(row.units(), gained),
                         row.bngs(),
                         new ReportWait(now, 0, 0),
-                        union(row.unconfirmed(), gained), row.hasRefused()));
+                        union(row.unconfirmed(), gained),
+                        row.hasRefused()));
         for (Bng bng : pool.bngs().all()) {
             if (bng.isOnApi()) {
                 onCall(pool, bng, pool.bngs().claims().synchronizes(bng.name()));

@@ -1,6 +1,5 @@
 package io.nexus.server.radius.packet;
 
-import java.util.zip.CRC32C;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.codec.MalformedBytesException;
@@ -11,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -114,7 +114,9 @@ public record ClassAttribute(
             return stamp == null
                     ? stored
                     : new ClassAttribute(
-                            login, leases, new Stamp(stamp.clusterTag ^ stored.checksum(), stamp.grantedSeconds, stamp.grants));
+                            login,
+                            leases,
+                            new Stamp(stamp.clusterTag ^ stored.checksum(), stamp.grantedSeconds, stamp.grants));
         } catch (MalformedBytesException | IllegalArgumentException e) {
             return NONE; // the report is matched by its other attributes
         }

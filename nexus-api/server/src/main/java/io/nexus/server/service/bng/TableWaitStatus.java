@@ -1,7 +1,5 @@
 package io.nexus.server.service.bng;
 
-import java.util.stream.Stream;
-import io.nexus.statemachine.rows.OptInRow;
 import io.nexus.api.v1.TableWait;
 import io.nexus.cluster.common.Remedy;
 import io.nexus.cluster.metrics.Meters;
@@ -12,9 +10,11 @@ import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.AwaitedTablesRow;
 import io.nexus.statemachine.rows.AwaitedTablesRow.Awaited;
 import io.nexus.statemachine.rows.AwaitedTablesRow.ReportWait;
+import io.nexus.statemachine.rows.OptInRow;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,7 +71,8 @@ public final class TableWaitStatus {
         if (!awaited.isEmpty()) {
             text += "The pool needs further reports of " + describe(awaited) + ". ";
         }
-        return text + "If the addresses have never been in use, run `" + resumeCommand(pool.spec().id()) + "`.";
+        return text + "If the addresses have never been in use, run `"
+                + resumeCommand(pool.spec().id()) + "`.";
     }
 
     /** Returns the RADIUS BNGs that have yet to send two tables, or Interim-Updates for two intervals, as far as their rows show. */

@@ -2,7 +2,6 @@ package io.nexus.server.rules.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.CsvSource;
 import io.nexus.api.v1.ListingRequest;
 import io.nexus.server.local.HttpFixture;
 import io.nexus.server.local.LocalCluster;
@@ -18,6 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests who has to vouch for an address after lost writes. Pool p has five addresses, and its sessions report every minute. */
@@ -128,11 +128,13 @@ class GainedAddressesTest extends RadiusHttpTestBase {
 
     @ParameterizedTest
     @CsvSource({"flats, 180", "flats, 30", "p, 180", "p, 30"})
-    void createdPool_servesWithinFiveIntervalsOfItsFirstLogin_inWhicheverPoolTheBngReports(String reportedPool, int ttl) {
+    void createdPool_servesWithinFiveIntervalsOfItsFirstLogin_inWhicheverPoolTheBngReports(
+            String reportedPool, int ttl) {
         RadiusLine elsewhere = user("p").up();
         distrustCluster();
         http.pool("flats", "10.2.0.0/29", "\"ttl\":" + ttl);
-        RadiusLine running = reportedPool.equals("p") ? elsewhere : user("flats").with(ADDRESS, "10.2.0.2");
+        RadiusLine running =
+                reportedPool.equals("p") ? elsewhere : user("flats").with(ADDRESS, "10.2.0.2");
         assertThat(user("flats").access().text("reason")).isEqualTo(WAITS);
 
         pass(5, 60, running);

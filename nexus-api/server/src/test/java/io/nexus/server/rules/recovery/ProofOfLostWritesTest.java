@@ -2,9 +2,6 @@ package io.nexus.server.rules.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.EnumSource;
-import java.util.HexFormat;
-import io.nexus.statemachine.model.Role;
 import io.nexus.cluster.raft.Author;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.Token;
@@ -17,14 +14,17 @@ import io.nexus.server.service.pool.LostWriteAlarm;
 import io.nexus.statemachine.model.Credential.Limits;
 import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Role;
 import io.nexus.statemachine.storage.SegmentStore;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which Class attributes and tokens make a pool learn. The pool's sessions report every minute. */
@@ -203,10 +203,12 @@ class ProofOfLostWritesTest extends RadiusHttpTestBase {
         CallContext caller = http.cluster.contexts.create(Scope.ALL, Author.NONE, role, LocalCluster.deadlineNanos());
         try (LostWriteAlarm alarm =
                 new LostWriteAlarm(http.cluster.router, http.cluster.pools.replicaFreshness(), http.cluster.contexts)) {
-            alarm.onUnreachedToken(new Token(pool().segment(), 1, 1_000).issuedBy(TAG), "p", caller).join();
+            alarm.onUnreachedToken(new Token(pool().segment(), 1, 1_000).issuedBy(TAG), "p", caller)
+                    .join();
         }
 
-        assertThat(hasLostWrites()).isEqualTo(List.of(Role.BNG, Role.PROVISIONER, Role.ADMIN).contains(role));
+        assertThat(hasLostWrites())
+                .isEqualTo(List.of(Role.BNG, Role.PROVISIONER, Role.ADMIN).contains(role));
     }
 
     @Test
