@@ -129,7 +129,7 @@ final class SessionLimitScript {
             router.start();
             script.advanceClock(10_000);
             script.acceptMany(
-                    FailoverSigns.DEPARTURES_MAX + 2, i -> new FailoverCommand.NoteDeparture(POOL, bng, i / 2 * i));
+                    FailoverSigns.DEPARTURES_MAX + 2, i -> new FailoverCommand.NoteDeparture(POOL, bng, i / 2L * i));
             script.accept(new FailoverCommand.NoteRefusal(POOL, bng));
             script.accept(new FailoverCommand.MarkFailed(POOL, bng, 0));
             script.accept(new FailoverCommand.MarkFailed(POOL, bng, script.nowMillis()));

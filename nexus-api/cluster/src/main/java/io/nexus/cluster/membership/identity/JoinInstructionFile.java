@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -26,7 +27,7 @@ public final class JoinInstructionFile {
 
     public void write(JoinInstruction instruction) {
         try {
-            PrivateFiles.createDirectories(path.getParent());
+            PrivateFiles.createDirectories(Objects.requireNonNull(path.getParent()));
             Files.deleteIfExists(path);
             String lines = instruction.address() + "\n" + instruction.token() + "\n";
             PrivateFiles.write(path, lines.getBytes(StandardCharsets.UTF_8));
