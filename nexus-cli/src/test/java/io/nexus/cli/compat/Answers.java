@@ -8,13 +8,16 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -239,6 +242,16 @@ final class Answers {
         return elements;
     }
 
+    /** From level 6 on, the Class attribute has a stamp after the login number and the leases. */
+    private static boolean extendsClass(String current, String recorded) {
+        return contentOfClass(current).startsWith(contentOfClass(recorded));
+    }
+
+    private static String contentOfClass(String hex) {
+        String text = new String(HexFormat.of().parseHex(hex.substring("0x".length())), StandardCharsets.US_ASCII);
+        return HexFormat.of().formatHex(Base64.getUrlDecoder().decode(text.substring("nx1.".length())));
+    }
+
     private static void compare(String path, JsonNode recorded, JsonNode current, List<String> differences) {
         if (recorded.isObject() && current.isObject()) {
             for (Map.Entry<String, JsonNode> field : recorded.properties()) {
@@ -256,6 +269,7 @@ final class Answers {
             differences.add(path + " is missing");
         } else if (!recorded.equals(current)
                 && !recorded.asText().equals(ANY)
+                && !(path.contains(".reply:Class.value") && extendsClass(current.asText(), recorded.asText()))
                 && !(path.endsWith(".csv") && current.asText().startsWith(recorded.asText() + ","))) {
             differences.add(path + " was " + recorded + " and is " + current);
         }
