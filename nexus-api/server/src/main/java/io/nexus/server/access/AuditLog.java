@@ -75,9 +75,7 @@ public final class AuditLog implements AutoCloseable {
         main = new Destination(new RotatingFile(file, settings.fileBytes(), settings.rotatedFiles()));
         // A pipe or a device is never rotated, and may have no directory in which a node can write.
         anonymous = new Destination(new RotatingFile(
-                Files.isRegularFile(file) ? Path.of(file.toRealPath() + ".anonymous") : file,
-                settings.fileBytes(),
-                1));
+                Files.isRegularFile(file) ? Path.of(file.toRealPath() + ".anonymous") : file, settings.fileBytes(), 1));
     }
 
     /**
