@@ -1,5 +1,6 @@
 package io.nexus.server.access;
 
+import java.util.Objects;
 import io.nexus.statemachine.files.PrivateFiles;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -49,7 +50,7 @@ final class RotatingFile {
     }
 
     private OutputStream open() throws IOException {
-        PrivateFiles.createDirectories(path.getParent());
+        PrivateFiles.createDirectories(Objects.requireNonNull(path.getParent()));
         return new BufferedOutputStream(PrivateFiles.newOutputStream(path, StandardOpenOption.APPEND));
     }
 

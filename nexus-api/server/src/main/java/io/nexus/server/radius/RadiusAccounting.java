@@ -33,7 +33,7 @@ public final class RadiusAccounting {
             RadiusCounters counters,
             DroppedReports dropped) {
         this.restarts = new BngRestarts(leases, clock, counters::restarted);
-        this.reports = new SessionReports(leases, lookups, pools, records, restarts, counters, dropped);
+        this.reports = new SessionReports(leases, lookups, pools, records, counters, dropped);
         this.replicas = pools.replicaFreshness();
         this.uncommitted = new UncommittedReports(leases, pools);
         this.dropped = dropped;

@@ -52,7 +52,6 @@ final class SessionReports {
     private final LookupService lookups;
     private final PoolService pools;
     private final RadiusSessions records;
-    private final BngRestarts restarts;
     private final RadiusCounters counters;
     private final DroppedReports dropped;
     private final ClassAudit audit;
@@ -62,7 +61,6 @@ final class SessionReports {
             LookupService lookups,
             PoolService pools,
             RadiusSessions records,
-            BngRestarts restarts,
             RadiusCounters counters,
             DroppedReports dropped) {
         this.dropped = dropped;
@@ -71,7 +69,6 @@ final class SessionReports {
         this.lookups = lookups;
         this.pools = pools;
         this.records = records;
-        this.restarts = restarts;
         this.audit = new ClassAudit(leases, records::nowMillis);
     }
 

@@ -47,7 +47,7 @@ public record ClassAttribute(
         this(login, leases, null);
     }
 
-    /** @param clusterTag 0 for an attribute without a stamp */
+    /** Returns the attribute for these leases, which has no stamp if the cluster tag is 0. */
     public static ClassAttribute of(long login, List<Allocation> allocations, int clusterTag) {
         List<Allocation> named = allocations.stream().limit(LEASES_MAX).toList();
         long grantedMillis =

@@ -88,7 +88,7 @@ public interface PoolDirectory {
         return unitCounts(pool, null);
     }
 
-    /** @param part null for the whole pool; counting a part visits each of its units that has a row */
+    /** Counts the units of a part of the pool, or with null of all of it. Counting a part visits each of its units that has a row. */
     default UnitCounts unitCounts(PoolEntry pool, @Nullable UnitRange part) {
         return PoolUnitCounter.withoutRows(pool.spec(), part);
     }
