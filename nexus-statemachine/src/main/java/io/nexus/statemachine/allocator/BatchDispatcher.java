@@ -317,6 +317,8 @@ final class BatchDispatcher {
                     : Accepted.counted(transaction.suspects().release(pool, release.onlyOutside()));
         } else if (command instanceof LearningCommand learn) {
             return learn(learn, pools.get(learn.instance()));
+        } else if (command instanceof ExpiryCommand.RaiseLevel) {
+            return Accepted.UNCHANGED;
         } else if (command instanceof ExpiryCommand expiryCommand) {
             if (command instanceof ExpiryCommand.RelayHeartbeat relay) {
                 learning.onRelay(relay, pools.get(relay.instance()));

@@ -259,6 +259,7 @@ public final class CommandCodec {
                     ExpiryCommandCodec.SET_LIMITS_4,
                     ExpiryCommandCodec.SET_LIMITS_5,
                     ExpiryCommandCodec.SET_LIMITS_6,
+                    ExpiryCommandCodec.RAISE_LEVEL,
                     ExpiryCommandCodec.RELAY_HEARTBEAT_3,
                     ExpiryCommandCodec.RELEASE_SUSPECTS,
                     ExpiryCommandCodec.SET_CLOCK_OFFSET,

@@ -23,6 +23,7 @@ final class ExpiryCommandCodec {
     static final int SKIP_TIME = 164;
     static final int SET_LIMITS_5 = 165;
     static final int SET_LIMITS_6 = 180;
+    static final int RAISE_LEVEL = 184;
 
     private ExpiryCommandCodec() {}
 
@@ -42,6 +43,8 @@ final class ExpiryCommandCodec {
             if (type == SET_LIMITS_6) {
                 writer.bool(set.limits().isSilenceConfigured());
             }
+        } else if (command instanceof ExpiryCommand.RaiseLevel) {
+            writer.u8(RAISE_LEVEL);
         } else if (command instanceof ExpiryCommand.ReleaseSuspects release) {
             writer.u8(RELEASE_SUSPECTS).vint31(release.instance()).bool(release.onlyOutside());
         } else if (command instanceof ExpiryCommand.SetClockOffset offset) {
@@ -80,6 +83,7 @@ final class ExpiryCommandCodec {
             case SET_LIMITS_6 ->
                 new SetLimits(new ExpiryLimits(
                         reader.vint(), reader.vint(), FeatureLevel.LEVEL_6, reader.bool(), reader.bool()));
+            case RAISE_LEVEL -> new ExpiryCommand.RaiseLevel();
             case RELEASE_SUSPECTS -> new ExpiryCommand.ReleaseSuspects(reader.vint31(), reader.bool());
             case SET_CLOCK_OFFSET -> new ExpiryCommand.SetClockOffset(reader.svint(), reader.vint());
             case SKIP_TIME -> new ExpiryCommand.SkipTime(reader.vint());

@@ -21,6 +21,14 @@ public sealed interface ExpiryCommand extends Command.Extension {
         }
     }
 
+    /** Raises the segment to feature level 6, as any command of that level does, and changes nothing else. */
+    record RaiseLevel() implements ExpiryCommand {
+        @Override
+        public int requiredFeatureLevel() {
+            return FeatureLevel.LEVEL_6;
+        }
+    }
+
     /**
      * Tells a pool that a session of the BNG has reported on time in another pool. A duplicate does no harm.
      *

@@ -155,6 +155,7 @@ final class SessionLimitScript {
             script.advanceClock(2_000);
             script.apply(new ExpiryCommand.SkipTime(script.nowMillis() - 1_000));
         }
+        script.accept(new ExpiryCommand.RaiseLevel());
         script.applyDue();
     }
 

@@ -57,6 +57,14 @@ public interface CommandRouter {
     }
 
     /**
+     * Gives a segment that has just got a pool the rules of the cluster's level. Its leader would do that only at its next scan, and
+     * until then a release would leave an address unprotected. The future never fails, because that scan still follows.
+     */
+    default CompletableFuture<?> raiseLevel(int segment, long deadlineNanos) {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /**
      * Returns the number by which the cluster recognizes the tokens and Class attributes that it has issued. It is 0 below feature
      * level 6, because the nodes of earlier releases cannot read them with that number.
      */

@@ -1,6 +1,5 @@
 package io.nexus.server.access;
 
-import java.util.Objects;
 import io.nexus.statemachine.files.PrivateFiles;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -11,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Appends lines to a file. When it is full, the file becomes {@code NAME.1}, the former {@code NAME.1} becomes

@@ -129,6 +129,7 @@ final class RetryProperties {
             "Move",
             // Nodes propose these for lease expiry, and a duplicate stores the same values.
             "SetLimits",
+            "RaiseLevel",
             "SetClockOffset",
             "SkipTime",
             "RelayHeartbeat",

@@ -17,6 +17,7 @@ import io.nexus.statemachine.codec.CommandCodec;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.CommandLimits;
 import io.nexus.statemachine.command.Envelope;
+import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Reason;
 import java.time.Duration;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
@@ -60,6 +62,8 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
     private final Set<RoutedCommand> pending = ConcurrentHashMap.newKeySet();
     /** The last known leader of each segment, for error messages. */
     private final Map<Integer, String> lastLeaders = new ConcurrentHashMap<>();
+
+    private final Set<Integer> raisedSegments = ConcurrentHashMap.newKeySet();
 
     private final AtomicInteger pendingCount = new AtomicInteger();
     private volatile boolean stopping;
@@ -192,6 +196,15 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
     @Override
     public long outageTimeoutNanos(int segment) {
         return outages.shouldFailFast(segment, System.nanoTime()) ? limits.failFastTimeout.toNanos() : Long.MAX_VALUE;
+    }
+
+    @Override
+    public CompletableFuture<?> raiseLevel(int segment, long deadlineNanos) {
+        if (featureLevel() < FeatureLevel.LEVEL_6 || raisedSegments.contains(segment)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return submit(segment, ThreadLocalRandom.current().nextLong(), new ExpiryCommand.RaiseLevel(), deadlineNanos)
+                .handle((result, thrown) -> thrown == null && raisedSegments.add(segment));
     }
 
     @Override

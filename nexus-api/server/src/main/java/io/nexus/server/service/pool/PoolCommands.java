@@ -91,11 +91,14 @@ public final class PoolCommands {
 
     /** Sends the pool's current definition to its segment. */
     CompletableFuture<Void> open(PoolEntry pool, CallContext context) {
-        return submitOpen(pool, context).thenAccept(outcome -> {
-            if (outcome instanceof Outcome.Rejected rejected) {
-                throw isPoolGone(rejected.reason()) ? deletionIncomplete(pool) : problem(rejected);
-            }
-        });
+        return submitOpen(pool, context)
+                .thenAccept(outcome -> {
+                    if (outcome instanceof Outcome.Rejected rejected) {
+                        throw isPoolGone(rejected.reason()) ? deletionIncomplete(pool) : problem(rejected);
+                    }
+                })
+                .thenCompose(opened -> router.raiseLevel(pool.segment(), context.deadlineNanos()))
+                .thenAccept(raised -> {});
     }
 
     private CompletableFuture<Outcome> submitOpen(PoolEntry pool, CallContext context) {
