@@ -15,12 +15,14 @@ import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.DrainNodeRequest;
 import io.nexus.api.v1.LookupResponse;
 import io.nexus.api.v1.Pool;
+import io.nexus.api.v1.PoolServiceGrpc;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.RecoverEvent;
 import io.nexus.api.v1.RecoverRequest;
 import io.nexus.api.v1.RecoveryServiceGrpc;
 import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.api.v1.RenewRequest;
+import io.nexus.api.v1.RepairPoolRequest;
 import io.nexus.server.local.LocalNodes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -158,6 +160,13 @@ final class LonePoolIntegrationTest {
                             .setExecute(true)
                             .setAcceptDataLoss(true)
                             .build());
+            try (NexusClient client = client(nodes, 1, TIMEOUT)) {
+                RepairPoolRequest resume = RepairPoolRequest.newBuilder()
+                        .setPoolId(EDGE)
+                        .setAction("resume")
+                        .build();
+                client.ask(PoolServiceGrpc.getRepairPoolMethod(), resume).join();
+            }
             allocate(nodes, 1, "after");
             allocate(nodes, ALONE, "before");
             assertThat(given.values()).doesNotHaveDuplicates();

@@ -77,7 +77,7 @@ class GainedAddressesTest extends RadiusHttpTestBase {
         repair("shops", "learn");
 
         for (int days : new int[] {0, 2, 30}) {
-            http.cluster.passSeconds(days * 86_400);
+            http.cluster.passSeconds(days * 86_400L);
             assertThat(allocate("shops", "").body()).contains(WAITS, "nexus pool resume shops --accept-risk");
         }
         assertThat(http.get("/api/v1/alerts").body()).contains("chooses no address for clients without a BNG");
