@@ -36,6 +36,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -113,20 +114,25 @@ record LineLogin(
             keys.identity(identity.line().identity(name, identity.bng(), probe));
         }
         Predicate<StoredUnit> isOwn = unit -> LoginPlan.isOwnPool(unit.pool(), policy, context);
+        Function<Subscriber, LineLogin> plan = subscriber -> {
+            LoginPlan.Request request = new LoginPlan.Request(
+                    packet,
+                    identity,
+                    subscriber,
+                    policy,
+                    context.directory(),
+                    leases.uniqueNumber(context),
+                    sessions.nowMillis());
+            return new LineLogin(leases, sessions, reauthenticating, request, new LoginPlan(request));
+        };
         return Subscriber.find(leases, packet.subscriber(), keys, isOwn, context)
-                .thenCompose(found ->
-                        orReserved(leases, found.retain(isOwn), Ids.subscriber(packet.subscriber()), policy, context))
-                .thenApply(subscriber -> {
-                    LoginPlan.Request request = new LoginPlan.Request(
-                            packet,
-                            identity,
-                            subscriber,
-                            policy,
-                            context.directory(),
-                            leases.uniqueNumber(context),
-                            sessions.nowMillis());
-                    return new LineLogin(leases, sessions, reauthenticating, request, new LoginPlan(request));
-                });
+                .thenApply(found -> found.retain(isOwn))
+                .thenCompose(found -> Futures.either(
+                        orReserved(leases, found, Ids.subscriber(packet.subscriber()), policy, context),
+                        subscriber -> CompletableFuture.completedFuture(plan.apply(subscriber)),
+                        // A learning pool refuses the lookup as it would the login, which may deserve an Access-Reject.
+                        problem ->
+                                CompletableFuture.failedFuture(new LoginRefusedException(problem, plan.apply(found)))));
     }
 
     /** A new name is stored with its realm in lower case, unless an address is reserved for the exact spelling. */
