@@ -143,8 +143,10 @@ public final class LineLeaseService {
 
     /** True if the pool's leader would give the subscriber a reserved address. Fails if the leader cannot say. */
     public CompletableFuture<Boolean> hasReservation(String subscriber, String poolId, CallContext context) {
-        Function<PoolEntry, Command> dryRun = pool -> new Command.DryRun(new Command.Allocate(
-                pool.instance(), Identity.of(subscriber), new byte[0], null, null, 0, Attachment.NONE));
+        // A restored pool refuses a request without a BNG until an operator resumes it, but a login always has one.
+        Attachment anyBng = new Attachment("any", "");
+        Function<PoolEntry, Command> dryRun = pool -> new Command.DryRun(
+                new Command.Allocate(pool.instance(), Identity.of(subscriber), new byte[0], null, null, 0, anyBng));
         return Futures.either(
                 access.commands().submit(poolId, context.ids().next(), dryRun, context),
                 result -> CompletableFuture.completedFuture(result.rawOutcome() instanceof Outcome.Predicted predicted

@@ -106,6 +106,18 @@ class GainedAddressesTest extends RadiusHttpTestBase {
         assertThat(http.get("/api/v1/alerts").body()).doesNotContain("POOL_LEARNING");
     }
 
+    /** The node first asks whether an address is reserved for that exact spelling. */
+    @Test
+    void loginWithAnUpperCaseRealm_doesNotWaitForTheOperator_inAPoolWithoutSessions() {
+        RadiusLine running = user("p").up();
+        repair("p", "learn");
+        pass(4, 60, running);
+        running.report("Stop");
+
+        assertThat(user("p").with("User-Name", "new@ISP.EXAMPLE").access().status())
+                .isEqualTo(200);
+    }
+
     /** Consecutive pools lie in different segments. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3})
