@@ -75,8 +75,14 @@ class RevocationSystemTest {
 
     @BeforeAll
     void startCluster(@TempDir Path dir) throws IOException {
-        Map<String, String> configuration =
-                Map.of("NEXUS_SEGMENTS", "" + SEGMENTS, "NEXUS_REVOCATION_WINDOW", WINDOW.toSeconds() + "s");
+        // A node gives up on a held request after the request timeout, and a revocation can take over five seconds.
+        Map<String, String> configuration = Map.of(
+                "NEXUS_SEGMENTS",
+                "" + SEGMENTS,
+                "NEXUS_REVOCATION_WINDOW",
+                WINDOW.toSeconds() + "s",
+                "NEXUS_REQUEST_TIMEOUT",
+                "60s");
         lab = new Lab(dir, new Lab.Setup(3, 0, Path.of(System.getProperty("nexus.launcher")), 1, configuration, true));
         lab.cluster().start();
         lab.cluster().awaitReady(LIMIT, text -> {});
