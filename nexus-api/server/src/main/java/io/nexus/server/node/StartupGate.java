@@ -227,6 +227,11 @@ final class StartupGate {
                         .thenApply(this::tagged);
             }
 
+            @Override
+            public CompletableFuture<?> raiseLevel(int segment, long deadlineNanos) {
+                return whenOpen(running -> running.router.raiseLevel(segment, deadlineNanos));
+            }
+
             private CommandResult tagged(CommandResult result) {
                 return new CommandResult(result.outcome(), result.token().issuedBy(clusterTag()));
             }
