@@ -1,5 +1,6 @@
 package io.nexus.cli.local;
 
+import java.net.Socket;
 import io.nexus.cli.common.Version;
 import io.nexus.server.config.ConfigLoader;
 import io.nexus.server.config.NodeConfig;
@@ -178,28 +179,23 @@ public final class EmbeddedNode implements AutoCloseable {
     }
 
     private static List<Addresses> freeAddresses(int nodes) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>(); // Kept open so that all ports differ.
-        try {
-            List<Addresses> addresses = new ArrayList<>();
-            for (int i = 0; i < nodes; i++) {
-                addresses.add(new Addresses(
-                        reserveAddress(sockets),
-                        reserveAddress(sockets),
-                        reserveAddress(sockets),
-                        reserveAddress(sockets)));
-            }
-            return addresses;
-        } finally {
-            for (ServerSocket socket : sockets) {
-                socket.close();
-            }
+        List<Addresses> addresses = new ArrayList<>();
+        for (int i = 0; i < nodes; i++) {
+            addresses.add(new Addresses(reserveAddress(), reserveAddress(), reserveAddress(), reserveAddress()));
         }
+        return addresses;
     }
 
-    private static String reserveAddress(List<ServerSocket> sockets) throws IOException {
-        ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        sockets.add(socket);
-        return "127.0.0.1:" + socket.getLocalPort();
+    /**
+     * Leaves a free port in the TCP state TIME-WAIT. For a minute, the kernel then gives it to no process that asks for any free
+     * port, while the node can still bind it by its number.
+     */
+    private static String reserveAddress() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                Socket client = new Socket(socket.getInetAddress(), socket.getLocalPort())) {
+            socket.accept().close(); // The side that closes first enters TIME-WAIT.
+            return "127.0.0.1:" + client.getPort();
+        }
     }
 
     private void awaitReady() throws IOException {
