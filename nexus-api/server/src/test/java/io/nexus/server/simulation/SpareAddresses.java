@@ -36,6 +36,10 @@ final class SpareAddresses {
         if (row instanceof FormerRow former) {
             spare = former.kind() == FormerRow.Kind.YIELDING ? former.restedAtMillis() : former.freeAtMillis();
             available = former.suspicion() == null ? spare : former.reusableAtMillis();
+            if (former.withholding() != null) {
+                // The row has only the time of the wait's next check, because the wait advances with the BNG's accounting.
+                available = Long.MAX_VALUE;
+            }
         }
         spareFromMillis.put(address, Math.max(spare, loop.now()));
         availableFromMillis.put(address, Math.max(available, loop.now()));
