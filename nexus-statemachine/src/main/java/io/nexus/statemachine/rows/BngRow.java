@@ -128,36 +128,18 @@ public record BngRow(
     }
 
     public BngRow withPaths(BngPaths next) {
-        return new BngRow(
-                bng,
-                alias,
-                leases,
-                conflicts,
-                reportedAtMillis,
-                requestedMillis,
-                observedMillis,
-                heard,
-                next,
-                onApi,
-                failover);
+        return with(next, onApi, failover);
     }
 
     public BngRow with(OnApi next) {
-        return new BngRow(
-                bng,
-                alias,
-                leases,
-                conflicts,
-                reportedAtMillis,
-                requestedMillis,
-                observedMillis,
-                heard,
-                paths,
-                next,
-                failover);
+        return with(paths, next, failover);
     }
 
     public BngRow with(FailoverSigns next) {
+        return with(paths, onApi, next);
+    }
+
+    private BngRow with(BngPaths nextPaths, OnApi nextOnApi, FailoverSigns nextFailover) {
         return new BngRow(
                 bng,
                 alias,
@@ -167,9 +149,9 @@ public record BngRow(
                 requestedMillis,
                 observedMillis,
                 heard,
-                paths,
-                onApi,
-                next);
+                nextPaths,
+                nextOnApi,
+                nextFailover);
     }
 
     /** Returns when the latest packet of the BNG that this row records arrived. */
