@@ -21,8 +21,8 @@ import java.util.List;
 public record FailoverSigns(List<Departure> departures, long refusedAtMillis, long failedAtMillis, long loginAtMillis) {
     public static final FailoverSigns NONE = new FailoverSigns(List.of(), 0, 0, 0);
 
-    /** This many departures show the failure of a BNG of any size, so a row stores no more. */
-    public static final int DEPARTURES_MAX = 16;
+    /** This many departures show the failure of a BNG of any size, so a row stores no more. They take less than 4 KiB. */
+    public static final int DEPARTURES_MAX = 256;
 
     /** Routers notice a failure within this time of each other. Devices with copied credentials must not add up over days. */
     public static final long RECENT_MILLIS = 300_000;

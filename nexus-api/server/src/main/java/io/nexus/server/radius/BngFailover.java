@@ -57,12 +57,12 @@ final class BngFailover {
     private static Problem waiting(FailoverPlan.Wait wait, LoginPlan.Request request) {
         return Problem.of(
                 Reason.ADDRESS_TAKEN,
-                "%s is leased to this user at %s, which may have failed. Nexus waits %d seconds for a packet of that BNG, so"
+                "%s is leased to this user at %s, which may have failed. Nexus waits up to %d seconds for evidence, so"
                         + " that the router can keep its address when it dials again. If the refusals go on and that BNG has"
                         + " failed, run `%s`.",
                 wait.lease().prefix(),
                 describe(wait.bng()),
-                FailoverEvidence.WAIT_MILLIS / 1_000,
+                FailoverEvidence.WAIT_MILLIS_MAX / 1_000,
                 release(wait.lease(), wait.bng(), request));
     }
 

@@ -35,6 +35,9 @@ final class AccessLine implements Line {
     /** The line's BNG has failed, and its router dials another one every few seconds until it is online. */
     private boolean isFailingOver;
 
+    /** The line does not hang up by itself. */
+    private boolean staysOnline;
+
     private int plan;
     private long planMillis;
     private int successors;
@@ -227,7 +230,11 @@ final class AccessLine implements Line {
         loop.after(millis, this::dial);
     }
 
-    private void dial() {
+    void setStaysOnline(boolean staysOnline) {
+        this.staysOnline = staysOnline;
+    }
+
+    void dial() {
         if (retired) {
             return;
         }
@@ -305,7 +312,7 @@ final class AccessLine implements Line {
         accepted.start();
         int seconds = random.oneOf(run.model().connectionSeconds());
         loop.after(random.between(1, seconds * 1_000), () -> {
-            if (accepted.equals(connection) && !retired) {
+            if (accepted.equals(connection) && !retired && !staysOnline) {
                 hangUp(random.chance(0.85));
             }
         });

@@ -16,8 +16,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the {@link RadiusSimulation} with a {@link BngFailure}, in pools that are 95 % full. The test reads the same seed properties
- * as {@link RadiusSimulationProperties}.
+ * Runs the {@link RadiusSimulation} with a {@link BngFailure} in pools that are 95 % full, and with {@link QuietBngTwins}. The test
+ * reads the same seed properties as {@link RadiusSimulationProperties}.
  */
 class BngFailoverSimulationTest {
     private static final int FIXED_SEEDS = 8;
@@ -72,6 +72,23 @@ class BngFailoverSimulationTest {
                 PoolSize.NEARLY_FULL,
                 random -> Model.of(Hazard.BNG_FAILURE),
                 random -> Faults.NONE);
+    }
+
+    @Test
+    void twinsAtAQuietBng_neverGetTheAddressOfARunningSession() {
+        Tally tally = Tally.of(
+                "ordinary with twins at a quiet BNG",
+                SeedRange.fromProperties(FIXED_SEEDS),
+                seed -> new Setup(
+                        seed,
+                        Population.ORDINARY,
+                        PoolSize.NEARLY_FULL,
+                        random -> Model.of(Hazard.TWINS_AT_QUIET_BNG),
+                        random -> Faults.NONE),
+                RadiusSimulation::run);
+
+        System.out.println(tally.summary());
+        tally.requirePass();
     }
 
     @ParameterizedTest

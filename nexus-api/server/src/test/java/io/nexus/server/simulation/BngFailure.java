@@ -19,9 +19,6 @@ final class BngFailure implements Observer {
     private static final int DEADLINE_MILLIS = 60_000;
     private static final int EARLY_ROUTERS_MAX = 2;
 
-    /** A lagging replica or a recent hang-up can leave a lease for each line, so a quarter of all lines must dial. */
-    private static final int LINES_PER_ROUTER_MAX = 4;
-
     /** What a test requires of its runs, so that the check is known to have judged something. */
     enum Reached {
         FAILOVER_CHECKED
@@ -45,20 +42,25 @@ final class BngFailure implements Observer {
         RandomStream random = run.scheduleRandom();
         Bng failing = topology.bngs.get(0);
         topology.lines.forEach(line -> line.beginAt(failing));
+        // A line that has hung up may leave a lease for which no router departs, so the check could not count the
+        // leases.
+        topology.lines.forEach(line -> line.setStaysOnline(hasNoOtherFault()));
         int downMillis = random.between(90_000, 600_000);
         run.loop().after(random.between(125_000, 300_000), () -> fail(failing, topology.bngs.get(1), downMillis));
     }
 
     private void fail(Bng failing, Bng other, int downMillis) {
         failing.fail(downMillis);
-        for (AccessLine line : topology.linesAt(failing)) {
+        topology.lines.forEach(line -> line.setStaysOnline(false));
+        List<AccessLine> lines = topology.linesAt(failing);
+        for (AccessLine line : lines) {
             Connection connection = line.connection();
             boolean isRecognizable = connection != null && isRecognizable(connection, other);
             if (line.failOverTo(other) && isRecognizable) {
                 lost.put(line, connection);
             }
         }
-        if (hasNoOtherFault() && lost.size() >= Math.max(3, (double) topology.lines.size() / LINES_PER_ROUTER_MAX)) {
+        if (hasNoOtherFault() && lost.size() >= 3 && 4 * lost.size() > 3 * lines.size()) {
             run.loop().after(DEADLINE_MILLIS, this::check);
         }
     }

@@ -33,7 +33,9 @@ enum Hazard {
     /** The BNGs are RouterOS' DHCP servers; see {@link Vendor#DHCP}. No seed draws this hazard, and {@link DhcpSimulationTest} adds it. */
     DHCP_SERVERS,
     /** See {@link BngFailure}. No seed draws this hazard, and {@link BngFailoverSimulationTest} adds it. */
-    BNG_FAILURE;
+    BNG_FAILURE,
+    /** See {@link QuietBngTwins}. No seed draws this hazard, and {@link BngFailoverSimulationTest} adds it. */
+    TWINS_AT_QUIET_BNG;
 
     /** True if only a test of its own adds the hazard. */
     boolean isNeverDrawn() {

@@ -87,7 +87,7 @@ record Model(
 
     /** How long the lines dial. */
     int trafficMillis() {
-        return isImpatient ? 720_000 : 1_800_000;
+        return has(Hazard.TWINS_AT_QUIET_BNG) ? 180_000 : isImpatient ? 720_000 : 1_800_000;
     }
 
     /** A connection lasts up to one of these times. */

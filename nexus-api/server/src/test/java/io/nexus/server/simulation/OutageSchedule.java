@@ -45,8 +45,13 @@ final class OutageSchedule implements FaultSchedule {
         if (hasFailure) {
             run.observe(new BngFailure(run, topology)).plan();
         }
-        topology.lines.forEach(AccessLine::dialLater);
-        for (int reboots = hasFailure ? 0 : random.between(0, 3); reboots > 0; reboots--) {
+        boolean hasTwins = run.model().has(Hazard.TWINS_AT_QUIET_BNG);
+        if (hasTwins) {
+            QuietBngTwins.plan(run, topology);
+        } else {
+            topology.lines.forEach(AccessLine::dialLater);
+        }
+        for (int reboots = hasFailure || hasTwins ? 0 : random.between(0, 3); reboots > 0; reboots--) {
             loop.after(
                     random.between(0, run.model().trafficMillis()),
                     () -> reboot(random.oneOf(topology.bngs), topology));

@@ -20,7 +20,11 @@ final class Topology {
         this.random = run.setupRandom();
         this.sharedIdentifier = run.population() != Population.IDENTIFIED && random.chance(0.3);
         addBngs(network);
-        addLines();
+        if (run.model().has(Hazard.TWINS_AT_QUIET_BNG)) {
+            lines.addAll(QuietBngTwins.lines(run, bngs.get(0), bngs.get(1)));
+        } else {
+            addLines();
+        }
     }
 
     List<AccessLine> linesAt(Bng bng) {
@@ -37,7 +41,8 @@ final class Topology {
         boolean sharedAddress = !sharedIdentifier && random.chance(0.15);
         boolean proxied = random.chance(0.5);
         BngProfile common = BngProfile.random(run);
-        for (int number = random.between(run.model().has(Hazard.BNG_FAILURE) ? 2 : 1, 3); number > 0; number--) {
+        boolean needsTwo = run.model().has(Hazard.BNG_FAILURE) || run.model().has(Hazard.TWINS_AT_QUIET_BNG);
+        for (int number = random.between(needsTwo ? 2 : 1, 3); number > 0; number--) {
             Map<String, String> name = Map.of("NAS-Identifier", sharedIdentifier ? "MikroTik" : "bng" + number);
             Map<String, String> address =
                     Map.of("NAS-IP-Address", sharedAddress ? "127.0.0.1" : "198.51.100." + number);

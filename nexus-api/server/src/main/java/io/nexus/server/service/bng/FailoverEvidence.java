@@ -23,7 +23,9 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>At least three subscribers have departed within five minutes.
- *   <li>They have a quarter of the BNG's leases, or there are sixteen of them. A few copied devices therefore do not suffice.
+ *   <li>They have more than three quarters of the BNG's leases, or there are {@value FailoverSigns#DEPARTURES_MAX} of them. A
+ *       failure hits every subscriber, but some routers are switched off or cannot be recognized. Missed reports do not lower
+ *       this share, because sessions that began together report together, and leave long gaps at a working BNG.
  *   <li>The BNG has sent neither accounting nor a login since the first of them, and 20 seconds have passed since the third.
  * </ul>
  */
@@ -31,8 +33,10 @@ public final class FailoverEvidence {
     /** A BNG has this long to show that it works. A router that retries every 30 seconds is then online within a minute. */
     public static final long WAIT_MILLIS = 20_000;
 
+    /** Routers wait this long at most for further departures. After that, other addresses are better than none. */
+    public static final long WAIT_MILLIS_MAX = 60_000;
+
     private static final int DEPARTURES_MIN = 3;
-    private static final int LEASES_PER_DEPARTURE_MAX = 4;
 
     /** If Interim-Updates arrive at random times, a working BNG has a gap of this many in one of 3,000 cases. */
     private static final int MISSED_REPORTS_MIN = 8;
@@ -42,19 +46,12 @@ public final class FailoverEvidence {
     private final long heardAtMillis;
     private final long nowMillis;
 
-    /** The recent departures since the BNG's latest packet, with one for each lease. */
-    private final List<Departure> departures;
-
     private FailoverEvidence(List<BngRow> rows, Set<Integer> poolInstances, long nowMillis) {
         this.rows = rows;
         this.poolInstances = poolInstances;
         this.nowMillis = nowMillis;
         this.heardAtMillis =
                 rows.stream().mapToLong(BngRow::heardAtMillis).max().orElse(0);
-        this.departures = rows.stream()
-                .flatMap(row -> row.failover().departures().stream())
-                .filter(departure -> departure.atMillis() > heardAtMillis && departure.isRecent(nowMillis))
-                .toList();
     }
 
     /** Reads the rows of one BNG's identities and of their aliases, such as that of its packets through a second proxy. */
@@ -90,23 +87,33 @@ public final class FailoverEvidence {
             return true;
         }
         List<Long> times = firstDepartureOfEachSubscriber();
-        long leases = rows.stream().mapToLong(BngRow::leases).sum();
         return times.size() >= DEPARTURES_MIN
                 && nowMillis - times.get(DEPARTURES_MIN - 1) >= WAIT_MILLIS
-                && (times.size() >= FailoverSigns.DEPARTURES_MAX
-                        || (long) LEASES_PER_DEPARTURE_MAX * departures.size() >= leases);
+                && (times.size() >= FailoverSigns.DEPARTURES_MAX || haveMostLeasesDeparted());
+    }
+
+    /** A pool in which the BNG is silent needs no evidence and records no departures, so its leases do not count. */
+    private boolean haveMostLeasesDeparted() {
+        List<BngRow> counted =
+                rows.stream().filter(row -> !row.isSilent(nowMillis)).toList();
+        return 4 * departuresIn(counted).count()
+                > 3 * counted.stream().mapToLong(BngRow::leases).sum();
     }
 
     /**
-     * True while a failure is likely and the BNG still has time to disprove it. A departing router then waits, because it would
-     * otherwise get other addresses. The first two routers wait only if the BNG was already unusually quiet, so that a second
-     * device at a working BNG is normally not delayed.
+     * True while a failure is likely, and further departures may still prove it or a packet disprove it. A departing router then
+     * waits, because it would otherwise get other addresses. The first two routers wait only if the BNG was already unusually
+     * quiet, so that a second device at a working BNG is normally not delayed.
      */
     public boolean isUndecided() {
         List<Long> times = firstDepartureOfEachSubscriber();
-        return !hasFailed()
-                && ((times.size() >= DEPARTURES_MIN && isWithinWait(times.get(DEPARTURES_MIN - 1)))
-                        || (!times.isEmpty() && isWithinWait(times.get(0)) && wasUnusuallyQuietAt(times.get(0))));
+        if (times.isEmpty() || hasFailed()) {
+            return false;
+        }
+        return times.size() < DEPARTURES_MIN
+                ? isWithin(WAIT_MILLIS, times.get(0)) && wasUnusuallyQuietAt(times.get(0))
+                : isWithin(WAIT_MILLIS, times.get(times.size() - 1))
+                        && isWithin(WAIT_MILLIS_MAX, times.get(DEPARTURES_MIN - 1));
     }
 
     /** True if a subscriber of the BNG was recently refused elsewhere, and neither a packet nor the failover has followed or is about to. */
@@ -122,16 +129,23 @@ public final class FailoverEvidence {
                 .orElse(0);
     }
 
+    /** Returns the recent departures since the BNG's latest packet, with one for each lease. */
+    private Stream<Departure> departuresIn(List<BngRow> someRows) {
+        return someRows.stream()
+                .flatMap(row -> row.failover().departures().stream())
+                .filter(departure -> departure.atMillis() > heardAtMillis && departure.isRecent(nowMillis));
+    }
+
     /** Returns the times in ascending order. */
     private List<Long> firstDepartureOfEachSubscriber() {
         Map<Long, Long> first = new HashMap<>();
-        departures.forEach(departure -> first.merge(departure.subscriber(), departure.atMillis(), Math::min));
+        departuresIn(rows).forEach(departure -> first.merge(departure.subscriber(), departure.atMillis(), Math::min));
         return first.values().stream().sorted().toList();
     }
 
     /** The time of a Raft log may be far ahead of this node's clock, which must not prolong the wait. */
-    private boolean isWithinWait(long sinceMillis) {
-        return Math.abs(nowMillis - sinceMillis) < WAIT_MILLIS;
+    private boolean isWithin(long waitMillis, long sinceMillis) {
+        return Math.abs(nowMillis - sinceMillis) < waitMillis;
     }
 
     private boolean wasUnusuallyQuietAt(long millis) {
