@@ -9,6 +9,7 @@ import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.local.NodeProcess;
 import io.nexus.cli.system.kubernetes.PodNetwork;
 import io.nexus.cli.system.lab.Operator;
+import io.nexus.cluster.peer.PeerDialer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -107,6 +108,7 @@ class UnsecuredNodeSystemTest {
 
         machine.runPrintedCommand(refusal);
         assertThat(allocate(remote, address, "bob")).contains("100.64.0.");
+        assertClientCannotActAsANode(address);
         assertThat(curl(remote, address + LIST, "-H", FOREIGN_HOST)).contains("\"ann\"");
         assertThat(curl(remote, address + ":9001/api/v1/pools/p", "-X", "DELETE"))
                 .startsWith("HTTP/1.1 403");
@@ -115,6 +117,31 @@ class UnsecuredNodeSystemTest {
         assertThat(curl(remote, address + LIST)).startsWith("HTTP/1.1 401");
         machine.start(launcher, Map.of("NEXUS_AUTH", "off")).awaitReady();
         assertThat(curl(remote, address + LIST, "-H", FOREIGN_HOST)).contains("\"ann\"");
+    }
+
+    /** The client has a network credential, with which it reads the ids. */
+    private void assertClientCannotActAsANode(String address) {
+        String status = curl(remote, address + ":9001/cluster/status");
+        String[] ids = {
+            "-H",
+            idHeader(PeerDialer.CLUSTER.name(), "cluster_id", status),
+            "-H",
+            idHeader(PeerDialer.NODE.name(), "node_id", status)
+        };
+        for (String method : List.of(
+                HELLO,
+                ":9002/nexus.peer.v1.FeedService/CatchUp",
+                ":9002/nexus.peer.v1.ForwardService/Forward",
+                ":9003/ratis.grpc.RaftServerProtocolService/requestVote",
+                ":9003/ratis.grpc.RaftServerProtocolService/appendEntries")) {
+            assertThat(grpc(remote, address + method, ids)).as(method).contains("belongs to no member");
+        }
+    }
+
+    private static String idHeader(String header, String field, String json) {
+        Matcher id = Pattern.compile('"' + field + "\":\\s*\"(" + UUID + ")").matcher(json);
+        assertThat(id.find()).as(json).isTrue();
+        return header + ": " + id.group(1);
     }
 
     private void assertRefusesEveryOtherCall(String address) {
@@ -170,6 +197,30 @@ class UnsecuredNodeSystemTest {
                         first.operator().token("localhost:9000"),
                         "--prepare");
         third.start(launcher, third.named(TWO_PEERS)).awaitReady();
+    }
+
+    @Test
+    void movedMember_isAdmittedOnceThePeersListItsNewHost() throws IOException {
+        Machine first = new Machine();
+        Machine second = new Machine();
+        Machine target = new Machine();
+        first.start(launcher, first.named(TWO_PEERS));
+        second.start(launcher, second.named(TWO_PEERS)).awaitReady();
+        first.awaitReady();
+        second.node.stop();
+        Files.createDirectories(dir.resolve(target.name));
+        Files.move(
+                dir.resolve(second.name).resolve("data"),
+                dir.resolve(target.name).resolve("data"));
+
+        Map<String, String> newPeers = Map.of("NEXUS_PEERS", "nexus-0.nexus,nexus-2.nexus");
+        target.start(launcher, target.named(newPeers));
+        eventually(() -> assertThat(Files.readString(first.node.log())).contains("list its new host in cluster.peers"));
+        eventually(() ->
+                assertThat(curl(target.shell(), "localhost:9001/ready")).contains("must list this node's new host"));
+
+        first.start(launcher, first.named(newPeers));
+        target.awaitReady();
     }
 
     @Test

@@ -1,9 +1,11 @@
 package io.nexus.cluster.raft;
 
 import io.nexus.cluster.peer.tls.PeerTls;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param overrides Ratis properties that replace the defaults of {@code RatisSettings}
  * @param incarnations returns the newest incarnation of a segment that this node knows; must not block
  * @param tls null if this node has no certificate
+ * @param plaintextRefusal returns the reason to refuse a call without TLS from an address, or null; must not block
  */
 public record RaftSetup(
         String nodeId,
@@ -24,7 +27,8 @@ public record RaftSetup(
         int port,
         Map<String, String> overrides,
         IntUnaryOperator incarnations,
-        @Nullable PeerTls tls) {
+        @Nullable PeerTls tls,
+        Function<InetSocketAddress, @Nullable String> plaintextRefusal) {
     public RaftSetup {
         overrides = Map.copyOf(overrides);
     }

@@ -8,14 +8,12 @@ import io.nexus.cluster.error.Problem;
 import io.nexus.cluster.membership.bootstrap.BootstrapService;
 import io.nexus.cluster.membership.bootstrap.JoinRefusedException;
 import io.nexus.cluster.membership.bootstrap.PeerServer;
-import io.nexus.cluster.membership.bootstrap.PlaintextCallerCheck;
 import io.nexus.cluster.membership.identity.DataDirectoryException;
 import io.nexus.cluster.membership.placement.PlacementMetrics;
 import io.nexus.cluster.metrics.Meters;
 import io.nexus.cluster.metrics.MetricNames;
 import io.nexus.cluster.metrics.ProcessMetrics;
 import io.nexus.cluster.peer.tls.PeerTls;
-import io.nexus.cluster.peer.tls.RefusalLog;
 import io.nexus.cluster.raft.FatalHandler;
 import io.nexus.cluster.raft.metrics.ConsensusMetrics;
 import io.nexus.cluster.raft.transport.EpollCheck;
@@ -33,7 +31,6 @@ import io.nexus.server.service.access.Scope;
 import io.nexus.server.service.directory.StorePoolDirectory;
 import io.nexus.statemachine.model.ClusterPlan;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -196,13 +193,7 @@ public final class NexusNode implements AutoCloseable {
                 List.of(bootstrap.service(), bootstrap.addressService()),
                 peerCalls,
                 bootstrap.authorizer(),
-                access.config().authentication().admitsEverybody()
-                        ? null
-                        : new PlaintextCallerCheck(
-                                base.identity(),
-                                bootstrap.config(),
-                                new RefusalLog(meters, PeerTlsSetup.auditTo(base.auditLog()), System::nanoTime),
-                                InetAddress::getAllByName)));
+                base.plaintextCheck()));
         peerServer.start();
         Services services = new Services(base, ready, version);
         Endpoints servers = new Endpoints(base, services, ready, access);

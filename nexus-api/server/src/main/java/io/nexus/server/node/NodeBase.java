@@ -2,6 +2,7 @@ package io.nexus.server.node;
 
 import io.nexus.cluster.membership.ClusterThreads;
 import io.nexus.cluster.membership.bootstrap.BootstrapService;
+import io.nexus.cluster.membership.bootstrap.PlaintextCallerCheck;
 import io.nexus.cluster.membership.identity.NodeIdentity;
 import io.nexus.cluster.membership.ring.ReplicationFactor;
 import io.nexus.cluster.metrics.Meters;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param extraSubtrees key space subtrees in addition to the built-in ones
  * @param tls null if the node has no certificate
  * @param peerTls null if {@code tls} is
+ * @param plaintextCheck null if the operator has opened this node to everybody
  */
 record NodeBase(
         NodeSetup setup,
@@ -60,6 +62,7 @@ record NodeBase(
         RadiusClientsReloader radiusClients,
         @Nullable NodeTls tls,
         @Nullable PeerTls peerTls,
+        @Nullable PlaintextCallerCheck plaintextCheck,
         DroppedReports droppedReports) {
 
     ReplicationFactor newReplicationFactor() {

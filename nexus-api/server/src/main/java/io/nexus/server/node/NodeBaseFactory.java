@@ -4,6 +4,7 @@ import io.nexus.cluster.common.concurrent.ShutdownSequence;
 import io.nexus.cluster.membership.ClusterThreads;
 import io.nexus.cluster.membership.ClusterView;
 import io.nexus.cluster.membership.bootstrap.BootstrapService;
+import io.nexus.cluster.membership.bootstrap.PlaintextCallerCheck;
 import io.nexus.cluster.membership.identity.DataDirectory;
 import io.nexus.cluster.membership.identity.DiskMarks;
 import io.nexus.cluster.membership.identity.JoinInstructionFile;
@@ -46,6 +47,7 @@ import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.storage.NodeStore;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.time.InstantSource;
 import java.util.List;
@@ -151,6 +153,10 @@ final class NodeBaseFactory {
                 radiusClients,
                 tls,
                 peerTls,
+                setup.config().security().authentication().admitsEverybody()
+                        ? null
+                        : new PlaintextCallerCheck(
+                                identity, bootstrap.config(), refusalLog(auditLog), InetAddress::getAllByName),
                 new DroppedReports(System::nanoTime));
     }
 

@@ -13,6 +13,7 @@ import io.nexus.cluster.membership.TopologyTracker;
 import io.nexus.cluster.membership.address.PeerChannels;
 import io.nexus.cluster.membership.bootstrap.FeatureLevelProbe;
 import io.nexus.cluster.membership.bootstrap.PeerServer;
+import io.nexus.cluster.membership.bootstrap.PlaintextCallerCheck;
 import io.nexus.cluster.membership.clock.ClockGuard;
 import io.nexus.cluster.membership.clock.LeaseClock;
 import io.nexus.cluster.membership.clock.SegmentClocks;
@@ -333,6 +334,10 @@ final class RunningNode implements AutoCloseable {
 
     /** Starts the Raft groups that are on disk, then follows the feed of all other segments. */
     private void startReplicas() throws IOException {
+        PlaintextCallerCheck plaintextCheck = base.plaintextCheck();
+        if (plaintextCheck != null) {
+            plaintextCheck.follow(topology);
+        }
         membership.openToPeers();
         hub.start();
         feedEndpoint.start();
@@ -447,6 +452,7 @@ final class RunningNode implements AutoCloseable {
 
     private RaftSetup raftSetup() {
         HostPort listen = setup.raftListen();
+        PlaintextCallerCheck plaintextCheck = base.plaintextCheck();
         return new RaftSetup(
                 self,
                 UUID.fromString(clusterId),
@@ -455,7 +461,8 @@ final class RunningNode implements AutoCloseable {
                 listen.port(),
                 setup.ratisProperties(),
                 incarnations::number,
-                base.peerTls());
+                base.peerTls(),
+                plaintextCheck == null ? source -> null : plaintextCheck::raftRefusal);
     }
 
     private RaftSubsystem.Dependencies raftDependencies() {

@@ -72,7 +72,8 @@ public final class TestNode implements Peers, AutoCloseable {
                 port,
                 cluster.overrides(),
                 segment -> 1,
-                null);
+                null,
+                source -> null);
         RaftSubsystem.Dependencies with = new RaftSubsystem.Dependencies(
                 new StateMachineFactory() {
                     @Override

@@ -122,7 +122,8 @@ public class RaftBench {
                 new ElectionGuard(() -> false, group -> null, new TornAppendTracker(group -> null)),
                 member -> {},
                 () -> 0,
-                null);
+                null,
+                source -> null);
         Parameters parameters = new Parameters();
         transport.customize(parameters);
         transports.add(transport);

@@ -180,7 +180,8 @@ public final class AddressChangeGate implements AutoCloseable {
                 + " of the other nodes must accept, but it has no"
                 + " reply from " + String.join(", ", unreachable)
                 + ". Start those nodes, or list their new addresses in"
-                + " cluster.peers. If they stay down and you are sure that this node no longer runs at its old address,"
+                + " cluster.peers. Without TLS, their own cluster.peers must list this node's new host."
+                + " If they stay down and you are sure that this node no longer runs at its old address,"
                 + " create the file " + confirmation);
     }
 

@@ -174,19 +174,7 @@ public final class BootstrapProtocol implements AutoCloseable {
         JoinClient client = joinClient;
         DiskRollbackCheck check = rollbackCheck;
         if (stored.stage() == BootstrapStage.FOUNDED && check != null && plan != null) {
-            rollbackCheck = null;
-            HelloRequest hello = hello(stored);
-            Consumer<Map<String, CallResult<HelloReply>>> stopRolledBackPeers = results -> callAll(
-                    check.rolledBackAddresses(results),
-                    to -> transport.hello(to, check.withStopDemand(hello)),
-                    unused -> runRound());
-            callAll(
-                    policy.targets(stored),
-                    to -> transport.hello(to, check.withMarkQuery(hello)),
-                    results -> check.evaluate(results, plan)
-                            .ifPresentOrElse(
-                                    cause -> stopAfterNotice(check, () -> committed.completeExceptionally(cause)),
-                                    () -> stopRolledBackPeers.accept(results)));
+            checkDisks(stored, plan, check);
             return;
         }
         if (stored.stage().isCommitted() && plan != null) {
@@ -204,6 +192,25 @@ public final class BootstrapProtocol implements AutoCloseable {
         }
         HelloRequest hello = hello(stored);
         callAll(policy.targets(stored), address -> transport.hello(address, hello), results -> decide(stored, results));
+    }
+
+    private void checkDisks(StoredIdentity stored, ClusterPlan plan, DiskRollbackCheck check) {
+        HelloRequest hello = hello(stored);
+        callAll(policy.targets(stored), to -> transport.hello(to, check.withMarkQuery(hello)), results -> {
+            List<String> refusals = DiskRollbackCheck.reasonsToRepeat(results);
+            if (!refusals.isEmpty()) {
+                retryLater(refusals);
+                return;
+            }
+            rollbackCheck = null;
+            check.evaluate(results, plan)
+                    .ifPresentOrElse(
+                            cause -> stopAfterNotice(check, () -> committed.completeExceptionally(cause)),
+                            () -> callAll(
+                                    check.rolledBackAddresses(results),
+                                    to -> transport.hello(to, check.withStopDemand(hello)),
+                                    unused -> runRound()));
+        });
     }
 
     /**

@@ -58,6 +58,21 @@ record DiskRollbackCheck(
         return evaluate(replies).or(() -> rolledBackPeers.checkMajority(plan));
     }
 
+    /**
+     * Returns the peers' refusals of this node's source address, unless a peer has replied. A restarted pod is refused
+     * until DNS has its new address, and would otherwise start unchecked although its peers are running.
+     */
+    static List<String> reasonsToRepeat(Map<String, CallResult<HelloReply>> results) {
+        if (results.values().stream().anyMatch(result -> result.reply() != null)) {
+            return List.of();
+        }
+        return results.entrySet().stream()
+                .filter(result -> result.getValue().failure().contains(PlaintextCallerCheck.MEMBER_AT_UNKNOWN_ADDRESS))
+                .map(result -> "peer " + result.getKey() + " refuses this node: "
+                        + result.getValue().failure())
+                .toList();
+    }
+
     /** Returns the addresses of the peers that reported a rolled-back disk. */
     List<String> rolledBackAddresses(Map<String, CallResult<HelloReply>> results) {
         return results.entrySet().stream()

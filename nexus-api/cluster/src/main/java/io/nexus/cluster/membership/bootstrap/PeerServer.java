@@ -87,10 +87,14 @@ public final class PeerServer implements AutoCloseable {
         addedServices.addService(UnreadableMessages.guard(service));
     }
 
+    static boolean runsOnEventLoop(ServerCall<?, ?> call) {
+        return EVENT_LOOP_METHODS.contains(call.getMethodDescriptor().getFullMethodName());
+    }
+
     private static final class EventLoopDispatch implements ServerCallExecutorSupplier {
         @Override
         public <Q, A> @Nullable Executor getExecutor(ServerCall<Q, A> call, Metadata headers) {
-            return EVENT_LOOP_METHODS.contains(call.getMethodDescriptor().getFullMethodName()) ? Runnable::run : null;
+            return runsOnEventLoop(call) ? Runnable::run : null;
         }
     }
 

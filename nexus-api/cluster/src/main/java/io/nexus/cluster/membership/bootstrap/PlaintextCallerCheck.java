@@ -7,8 +7,10 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.nexus.api.v1.ClusterServiceGrpc;
+import io.nexus.cluster.membership.TopologyTracker;
 import io.nexus.cluster.membership.address.HeadlessService;
 import io.nexus.cluster.membership.address.HostAddresses;
+import io.nexus.cluster.membership.heartbeat.HeartbeatResponder;
 import io.nexus.cluster.membership.identity.NodeIdentity;
 import io.nexus.cluster.peer.PeerDialer;
 import io.nexus.cluster.peer.tls.RefusalLog;
@@ -19,35 +21,41 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Closes the peer port to other machines that call without TLS, unless they are members or listed peers.
+ * Closes the peer and Raft ports to other machines that call without TLS, unless they are members or listed peers.
  *
- * <p>A member is recognized by the cluster id or its node id, which every release sends with each call. Both are random
- * UUIDs that a node tells only to callers that it has admitted, and a node that has spent a join token has such a node
- * id. Members therefore depend neither on DNS nor on their source addresses, which change with a pod's restart, a move
- * or NAT. The Raft port needs no check of its own, because it accepts only messages that name the recipient's node id.
- *
- * <p>A blank node knows no id yet. It may make the bootstrap calls if its source address is that of a host in
- * {@code cluster.peers}, of a member whose disk it may replace, or, with {@code cluster.auto_join}, of a pod of the same
- * headless service.
+ * <p>The caller's source address must be that of a member, of a host in {@code cluster.peers} or, with
+ * {@code cluster.auto_join}, of a pod of the same headless service. A node that has spent a join token is a member. The
+ * cluster id and the node ids are no proof of membership, because every client can read them in the API's responses.
  */
 public final class PlaintextCallerCheck implements ServerInterceptor {
+    /** Part of the peer protocol: a restarting member recognizes this text in a refusal, so it must not change. */
+    static final String MEMBER_AT_UNKNOWN_ADDRESS = "the caller has a member's id, but ";
+
+    private static final String RAFT_PORT = "raft";
+
     /** Half of the deadline of a Hello. The wait occupies a thread of the peer port, but never an event loop. */
     private static final Duration DNS_WAIT_MAX = Duration.ofMillis(500);
 
-    private final NodeIdentity identity;
     private final BootstrapConfig config;
     private final RefusalLog refusals;
     private final HostAddresses addresses;
+    private volatile Supplier<@Nullable ClusterPlan> topology;
 
     public PlaintextCallerCheck(
             NodeIdentity identity, BootstrapConfig config, RefusalLog refusals, HeadlessService.Resolver resolver) {
-        this.identity = identity;
         this.config = config;
         this.refusals = refusals;
-        this.addresses = new HostAddresses(resolver, DNS_WAIT_MAX, System::nanoTime);
+        this.addresses = new HostAddresses(resolver, System::nanoTime);
+        this.topology = identity::plan;
+    }
+
+    /** Takes the members from the current topology, because the one in {@code node.json} can lag behind it. */
+    public void follow(TopologyTracker tracker) {
+        topology = tracker::current;
     }
 
     @Override
@@ -60,9 +68,10 @@ public final class PlaintextCallerCheck implements ServerInterceptor {
                 || call.getMethodDescriptor()
                         .getFullMethodName()
                         .equals(ClusterServiceGrpc.getJoinMethod().getFullMethodName());
+        Duration dnsWait = PeerServer.runsOnEventLoop(call) ? Duration.ZERO : DNS_WAIT_MAX;
         String refusal = isCheckedElsewhere
                 ? null
-                : refusal(source.getAddress(), headers, ClusterIdInterceptor.isBootstrapCall(call));
+                : refusal(source.getAddress(), headers, ClusterIdInterceptor.isBootstrapCall(call), dnsWait);
         if (refusal == null) {
             return next.startCall(call, headers);
         }
@@ -71,27 +80,42 @@ public final class PlaintextCallerCheck implements ServerInterceptor {
         return new ServerCall.Listener<>() {};
     }
 
-    @Nullable
-    String refusal(InetAddress source, Metadata headers, boolean isBootstrapCall) {
-        ClusterPlan plan = identity.plan();
-        if (source.isLoopbackAddress() || (plan != null && isMember(plan, headers))) {
+    /** Returns and logs the reason to refuse a call without TLS at the Raft port, or returns null. Never blocks. */
+    public @Nullable String raftRefusal(InetSocketAddress source) {
+        InetAddress address = source.getAddress();
+        if (address.isLoopbackAddress() || addresses.contains(knownHosts(topology.get()), address, Duration.ZERO)) {
             return null;
         }
-        if (!isBootstrapCall) {
-            // ClusterIdInterceptor refuses every such call to a blank node, and tells the caller to retry.
-            return plan == null ? null : "this node belongs to another cluster";
-        }
-        return addresses.contains(knownHosts(plan), source)
-                ? null
-                : "the caller's source address " + source.getHostAddress()
-                        + " belongs to no member and to no host in cluster.peers. A new node needs a join token and"
-                        + " `nexus join`. If a listed node sends from another address than it advertises, use TLS"
-                        + " (`nexus init`), or set NEXUS_AUTH=off on all nodes";
+        String refusal = unknownAddress(address);
+        refusals.record(RAFT_PORT, "", source, refusal);
+        return refusal;
     }
 
-    private static boolean isMember(ClusterPlan plan, Metadata headers) {
-        return plan.clusterId().equals(headers.get(PeerDialer.CLUSTER))
-                || plan.names(Objects.requireNonNullElse(headers.get(PeerDialer.NODE), ""));
+    @Nullable
+    String refusal(InetAddress source, Metadata headers, boolean isBootstrapCall, Duration dnsWait) {
+        ClusterPlan plan = topology.get();
+        // ClusterIdInterceptor refuses every other call to a blank node, and tells the caller to retry.
+        if (source.isLoopbackAddress()
+                || (plan == null && !isBootstrapCall)
+                || addresses.contains(knownHosts(plan), source, dnsWait)) {
+            return null;
+        }
+        String nodeId = Objects.requireNonNullElse(headers.get(PeerDialer.NODE), "");
+        if (plan != null && plan.names(nodeId)) {
+            return MEMBER_AT_UNKNOWN_ADDRESS + unknownAddress(source);
+        }
+        // A former member learns from the topology version in this refusal that it is no longer one.
+        return plan != null && plan.clusterId().equals(headers.get(PeerDialer.CLUSTER))
+                ? HeartbeatResponder.notAMember(nodeId, plan)
+                : unknownAddress(source) + ". A new node needs a join token and `nexus join`";
+    }
+
+    private static String unknownAddress(InetAddress source) {
+        return "the source address " + source.getHostAddress()
+                + " belongs to no member and to no host in cluster.peers. A restarted pod is admitted once DNS has"
+                + " its address. If a node has moved, list its new host in cluster.peers on the other nodes. If it"
+                + " sends from another address than it advertises, use TLS (`nexus init`), or set NEXUS_AUTH=off on"
+                + " all nodes";
     }
 
     private Set<String> knownHosts(@Nullable ClusterPlan plan) {

@@ -127,7 +127,8 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
                 new ElectionGuard(diskStalls::stalled, this::appliedBeyondLog, tornAppends),
                 onConnectionClosed,
                 cpuPressure,
-                tls);
+                tls,
+                setup.plaintextRefusal());
         diskStalls.watch(this::logSyncsInProgress);
         this.tlsDialer = tls != null && tls.dialsTls() ? new RaftTlsDialer(tls) : null;
         this.addresses = new RaftAddressResolver(peers, tlsDialer);

@@ -19,7 +19,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 /**
  * Lets a Raft message on a TLS connection reach Ratis only if the caller's certificate identifies the member that the
  * message names as its sender. A refusal has the status UNAVAILABLE, because this node may not know a new member yet.
- * Plaintext calls, which the port accepts only during a migration, pass unchecked.
+ * Plaintext calls, which the port accepts only during a migration, are left to {@link RaftSourceCheck}.
  */
 final class RaftSenderCheck extends ServerTransportFilter implements ServerInterceptor {
     static final String PORT = "raft";

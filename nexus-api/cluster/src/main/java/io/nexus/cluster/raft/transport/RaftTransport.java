@@ -8,6 +8,7 @@ import io.nexus.cluster.raft.workaround.DurableReplies;
 import io.nexus.cluster.raft.workaround.ElectionGuard;
 import io.nexus.cluster.raft.workaround.RaftSocketOptions;
 import io.nexus.cluster.raft.workaround.RecipientCheck;
+import java.net.InetSocketAddress;
 import java.util.EnumSet;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Customizes the gRPC server of Ratis. It replaces the unbounded thread pool with two threads, and installs
- * {@link InlineAppends}, {@link RecipientCheck}, {@link DurableReplies} and {@link RaftConnectionMonitor}, and with a certificate also TLS and
+ * {@link RaftSourceCheck}, {@link InlineAppends}, {@link RecipientCheck}, {@link DurableReplies} and {@link RaftConnectionMonitor}, and with a certificate also TLS and
  * {@link RaftSenderCheck}. It also blocks the client and admin
  * services of Ratis: Nexus calls those inside the JVM, so on the port they would only be an attack surface.
  */
@@ -36,6 +37,7 @@ public final class RaftTransport implements GrpcServices.Customizer, AutoCloseab
     private static final int THREADS = 2;
     private static final String RAFT_PROTOCOL_SERVICE = "RaftServerProtocolService";
 
+    private final RaftSourceCheck sourceCheck;
     private final RecipientCheck recipientCheck;
     private final DurableReplies replies;
     private final ElectionGuard electionGuard;
@@ -53,6 +55,7 @@ public final class RaftTransport implements GrpcServices.Customizer, AutoCloseab
      * @param onConnectionClosed receives the node id of a peer whose connection has closed; must not block
      * @param cpuPressure returns the CPU pressure, from 0 to 1
      * @param tls null if this node has no certificate
+     * @param plaintextRefusal returns the reason to refuse a call without TLS from an address, or null; must not block
      */
     public RaftTransport(
             String nodeId,
@@ -61,7 +64,9 @@ public final class RaftTransport implements GrpcServices.Customizer, AutoCloseab
             ElectionGuard electionGuard,
             Consumer<String> onConnectionClosed,
             DoubleSupplier cpuPressure,
-            @Nullable PeerTls tls) {
+            @Nullable PeerTls tls,
+            Function<InetSocketAddress, @Nullable String> plaintextRefusal) {
+        this.sourceCheck = new RaftSourceCheck(plaintextRefusal);
         this.tls = tls;
         this.commitIndexDelay = new CommitIndexDelay(cpuPressure);
         this.recipientCheck = new RecipientCheck(nodeId, electionGuard);
@@ -98,7 +103,7 @@ public final class RaftTransport implements GrpcServices.Customizer, AutoCloseab
             RaftTlsNegotiator.install(builder, tls);
             builder.addTransportFilter(senderCheck).intercept(senderCheck);
         }
-        builder.callExecutor(inlineAppends).intercept(inlineAppends);
+        builder.callExecutor(inlineAppends).intercept(inlineAppends).intercept(sourceCheck);
         return builder.intercept(new RaftProtocolOnly());
     }
 

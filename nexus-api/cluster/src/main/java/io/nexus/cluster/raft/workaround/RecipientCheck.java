@@ -21,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  * as its former self, although it has lost that replica's votes and entries. The check also rejects the vote
  * requests that {@link ElectionGuard} objects to, and passes AppendEntries requests to that guard.
  *
- * <p>Without TLS, the comparison of ids also closes the Raft port to strangers, because a node id is a random UUID that
- * they cannot learn. The refusal must therefore not name the id. {@code WipedMemberTest} in the {@code ratislab} tests
+ * <p>{@code WipedMemberTest} in the {@code ratislab} tests
  * shows how Ratis treats a node that lost its disk.
  */
 public final class RecipientCheck implements ServerInterceptor {

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.net.InetAddresses;
 import io.grpc.Metadata;
 import io.nexus.cluster.membership.PeerAddresses;
+import io.nexus.cluster.membership.bootstrap.BootstrapPolicy.CallResult;
+import io.nexus.cluster.membership.heartbeat.HeartbeatResponder;
 import io.nexus.cluster.membership.identity.ImmutableSettings;
 import io.nexus.cluster.membership.identity.NodeAddresses;
 import io.nexus.cluster.membership.identity.NodeIdentity;
@@ -14,9 +16,12 @@ import io.nexus.cluster.metrics.Meters;
 import io.nexus.cluster.metrics.MetricNames;
 import io.nexus.cluster.peer.PeerDialer;
 import io.nexus.cluster.peer.tls.RefusalLog;
+import io.nexus.cluster.peer.v1.HelloReply;
 import io.nexus.statemachine.model.NodeEntry;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -30,6 +35,7 @@ class PlaintextCallerCheckTest {
     private static final String UNLISTED_POD = "192.0.2.3";
     private static final String JOINED_HOST = "2001:db8::4";
     private static final String STRANGER = "198.51.100.7";
+    private static final Duration PATIENT = Duration.ofMinutes(1);
     private static final Map<String, List<String>> DNS = Map.of(
             "nexus-1.nexus", List.of(LISTED_POD),
             "nexus", List.of(LISTED_POD, UNLISTED_POD),
@@ -73,18 +79,23 @@ class PlaintextCallerCheckTest {
     }
 
     private static String bootstrapRefusal(PlaintextCallerCheck check, String source) {
-        return check.refusal(InetAddresses.forString(source), new Metadata(), true);
+        return check.refusal(InetAddresses.forString(source), new Metadata(), true, PATIENT);
     }
 
-    /** Retries as a blank node does, because the check waits only briefly for DNS. */
     private static void assertMayBootstrap(PlaintextCallerCheck check, String... sources) {
-        Stream.of(sources).forEach(source -> await().until(() -> bootstrapRefusal(check, source) == null));
+        Stream.of(sources)
+                .forEach(source -> assertThat(bootstrapRefusal(check, source)).isNull());
     }
 
-    private static Metadata header(Metadata.Key<String> key, String value) {
+    private static Metadata ids(String clusterId, String nodeId) {
         Metadata headers = new Metadata();
-        headers.put(key, value);
+        headers.put(PeerDialer.CLUSTER, clusterId);
+        headers.put(PeerDialer.NODE, nodeId);
         return headers;
+    }
+
+    private static InetSocketAddress socket(String address) {
+        return new InetSocketAddress(InetAddresses.forString(address), 40_000);
     }
 
     @Test
@@ -108,19 +119,57 @@ class PlaintextCallerCheckTest {
     }
 
     @Test
-    void member_isKnownByAnIdFromAnyAddress_andAStrangerLearnsNoId() {
+    void idsThatAClientCanRead_admitNobodyFromAnotherAddress() {
+        formCluster();
+        PlaintextCallerCheck check = check(true);
+        for (boolean isBootstrapCall : List.of(true, false)) {
+            for (Metadata ids : List.of(ids(CLUSTER, JOINED), ids("", JOINED), ids(CLUSTER, ""), new Metadata())) {
+                assertThat(check.refusal(InetAddresses.forString(STRANGER), ids, isBootstrapCall, PATIENT))
+                        .isNotNull()
+                        .doesNotContain(CLUSTER, SELF, JOINED);
+            }
+            assertThat(check.refusal(
+                            InetAddresses.forString(JOINED_HOST), ids(CLUSTER, JOINED), isBootstrapCall, PATIENT))
+                    .isNull();
+        }
+    }
+
+    @Test
+    void raftPort_servesOnlyLoopbackMembersAndListedPeers() {
         formCluster();
         PlaintextCallerCheck check = check(false);
-        InetAddress elsewhere = InetAddresses.forString(STRANGER);
-        for (boolean isBootstrapCall : List.of(true, false)) {
-            assertThat(check.refusal(elsewhere, header(PeerDialer.CLUSTER, CLUSTER), isBootstrapCall))
-                    .isNull();
-            assertThat(check.refusal(elsewhere, header(PeerDialer.NODE, JOINED), isBootstrapCall))
-                    .isNull();
-            for (Metadata guess :
-                    List.of(new Metadata(), header(PeerDialer.CLUSTER, ""), header(PeerDialer.NODE, "n4.example"))) {
-                assertThat(check.refusal(elsewhere, guess, isBootstrapCall)).doesNotContain(CLUSTER, SELF, JOINED);
-            }
+        for (String source : List.of("127.0.0.1", JOINED_HOST, LISTED_POD)) {
+            await().until(() -> check.raftRefusal(socket(source)) == null);
         }
+        assertThat(check.raftRefusal(socket(STRANGER))).contains(STRANGER, "cluster.peers", "TLS", "NEXUS_AUTH=off");
+    }
+
+    @Test
+    void formerMember_learnsThatItWasRemoved() {
+        formCluster();
+        String refusal = check(false).refusal(InetAddresses.forString(STRANGER), ids(CLUSTER, "gone"), false, PATIENT);
+        assertThat(HeartbeatResponder.excludingTopologyVersion(refusal))
+                .isEqualTo(identity.requirePlan().version());
+    }
+
+    @Test
+    void restartingMemberThatDnsDoesNotKnowYet_repeatsItsRollbackCheck_untilAPeerReplies() {
+        formCluster();
+        InetAddress source = InetAddresses.forString(STRANGER);
+        CallResult<HelloReply> refused =
+                new CallResult<>(null, check(false).refusal(source, ids("", JOINED), true, PATIENT));
+        CallResult<HelloReply> removed =
+                new CallResult<>(null, check(false).refusal(source, ids("", "gone"), true, PATIENT));
+        CallResult<HelloReply> down = new CallResult<>(null, "not reachable");
+        CallResult<HelloReply> replied = new CallResult<>(HelloReply.getDefaultInstance(), "");
+
+        assertThat(DiskRollbackCheck.reasonsToRepeat(Map.of("a", refused, "b", down)))
+                .singleElement()
+                .asString()
+                .contains(STRANGER, "NEXUS_AUTH=off");
+        assertThat(DiskRollbackCheck.reasonsToRepeat(Map.of("a", refused, "b", replied)))
+                .isEmpty();
+        assertThat(DiskRollbackCheck.reasonsToRepeat(Map.of("a", removed, "b", down)))
+                .isEmpty();
     }
 }

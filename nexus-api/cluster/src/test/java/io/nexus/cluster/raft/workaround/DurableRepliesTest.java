@@ -175,7 +175,8 @@ class DurableRepliesTest {
                     new ElectionGuard(() -> false, group -> null, new TornAppendTracker(group -> null)),
                     ended -> {},
                     () -> 0,
-                    null);
+                    null,
+                    source -> null);
             Parameters parameters = new Parameters();
             transport.customize(parameters);
             server = RaftServer.newBuilder()
