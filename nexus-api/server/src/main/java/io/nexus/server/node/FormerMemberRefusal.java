@@ -4,7 +4,6 @@ import io.nexus.api.v1.ClusterServiceGrpc;
 import io.nexus.cluster.error.Problem;
 import io.nexus.cluster.membership.identity.FormerMembership;
 import io.nexus.server.access.AccessControl;
-import io.nexus.server.access.MembershipIds;
 import io.nexus.statemachine.model.Reason;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +24,6 @@ record FormerMemberRefusal(FormerMembership membership) implements AccessControl
                         && operation.equals(ClusterServiceGrpc.getStatusMethod().getFullMethodName()))) {
             return null;
         }
-        return Problem.of(Reason.NODE_STOPPING, "Use another node, because %s.", MembershipIds.abbreviate(reason));
+        return Problem.of(Reason.NODE_STOPPING, "Use another node, because %s.", reason);
     }
 }

@@ -147,10 +147,4 @@ class LoopbackOnlyAccessTest {
         assertThat(new RemoteAccessAdvice(new HostPort(host, port)).grant("CIDR"))
                 .startsWith(start);
     }
-
-    @Test
-    void membershipIds_areAbbreviated() {
-        assertThat(MembershipIds.abbreviate("cluster 0a1b2c3d-0000-4000-8000-00000000abcd runs on n1"))
-                .isEqualTo("cluster 0a1b2c3d runs on n1");
-    }
 }

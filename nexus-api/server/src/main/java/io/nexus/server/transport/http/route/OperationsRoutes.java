@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.nexus.cluster.membership.placement.ReplicaReconciler;
 import io.nexus.cluster.metrics.Meters;
 import io.nexus.cluster.metrics.PrometheusText;
-import io.nexus.server.access.MembershipIds;
 import io.nexus.server.mapping.ClusterMapper;
 import io.nexus.server.mapping.ProtoJson;
 import io.nexus.server.service.cluster.ClusterService;
@@ -57,13 +56,8 @@ public final class OperationsRoutes {
 
     private static void probe(Exchange exchange, String name, List<String> reasons) {
         ObjectNode json = JsonNodeFactory.instance.objectNode().put(name, reasons.isEmpty());
-        addReasons(exchange, json, reasons);
+        reasons.forEach(json.putArray("reasons")::add);
         exchange.json(reasons.isEmpty() ? 200 : 503, json);
-    }
-
-    private static void addReasons(Exchange exchange, ObjectNode json, List<String> reasons) {
-        ArrayNode list = json.putArray("reasons");
-        reasons.forEach(reason -> list.add(exchange.needsNoCredential() ? reason : MembershipIds.abbreviate(reason)));
     }
 
     /** This route needs no credentials, so it names no entry and no server. */
@@ -77,7 +71,7 @@ public final class OperationsRoutes {
         List<String> reasons = cluster.readiness().reasons();
         ObjectNode json = JsonNodeFactory.instance.objectNode().put("ready", reasons.isEmpty());
         json.put("writable", cluster.readiness().writable());
-        addReasons(exchange, json, reasons);
+        reasons.forEach(json.putArray("reasons")::add);
         ArrayNode warnings = json.putArray("warnings");
         // This route needs no credentials, and a warning may name pools, addresses or weaknesses.
         if (exchange.needsNoCredential()) {
