@@ -200,18 +200,14 @@ class UnsecuredNodeSystemTest {
     }
 
     @Test
-    void movedMember_isAdmittedOnceThePeersListItsNewHost() throws IOException {
+    void memberAtANewAddress_isAdmittedOnceThePeersListItsHost_orDnsHasTheAddress() throws IOException {
         Machine first = new Machine();
         Machine second = new Machine();
         Machine target = new Machine();
         first.start(launcher, first.named(TWO_PEERS));
         second.start(launcher, second.named(TWO_PEERS)).awaitReady();
         first.awaitReady();
-        second.node.stop();
-        Files.createDirectories(dir.resolve(target.name));
-        Files.move(
-                dir.resolve(second.name).resolve("data"),
-                dir.resolve(target.name).resolve("data"));
+        second.moveDataTo(target);
 
         Map<String, String> newPeers = Map.of("NEXUS_PEERS", "nexus-0.nexus,nexus-2.nexus");
         target.start(launcher, target.named(newPeers));
@@ -221,6 +217,17 @@ class UnsecuredNodeSystemTest {
 
         first.start(launcher, first.named(newPeers));
         target.awaitReady();
+
+        // Like a restarted pod, the node keeps its name and gets another address.
+        target.moveDataTo(second);
+        second.start(launcher, target.named(newPeers));
+        eventually(() -> assertThat(Files.readString(first.node.log()))
+                .contains("a member's id, but the source address " + second.endpoint.address() + " belongs"));
+        Files.writeString(
+                dir.resolve("hosts"),
+                "127.0.0.1 localhost\n%s nexus-0.nexus\n%s nexus-2.nexus\n"
+                        .formatted(first.endpoint.address(), second.endpoint.address()));
+        second.awaitReady();
     }
 
     @Test
@@ -287,6 +294,12 @@ class UnsecuredNodeSystemTest {
             node = new NodeProcess(name, dir.resolve(name), with(shell(), program.toString()), environment, "", "");
             node.start();
             return this;
+        }
+
+        void moveDataTo(Machine other) throws IOException {
+            node.stop();
+            Path destination = Files.createDirectories(dir.resolve(other.name));
+            Files.move(dir.resolve(name).resolve("data"), destination.resolve("data"));
         }
 
         void awaitReady() {

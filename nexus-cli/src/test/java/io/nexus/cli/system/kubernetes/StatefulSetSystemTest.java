@@ -190,7 +190,7 @@ class StatefulSetSystemTest {
         kubelet.publishNames();
         awaitNotReadyBecause("may belong to a cluster, but does not reply", 0, 1, 2);
         kubelet.signal("CONT", 3, 4);
-        awaitNotReadyBecause("cluster " + clusterId.substring(0, 8) + " runs on nexus-3, nexus-4", 0, 1, 2);
+        awaitNotReadyBecause("cluster " + clusterId + " runs on nexus-3, nexus-4", 0, 1, 2);
         assertThat(kubelet.logs()).contains("run `nexus segment recover` on one of those pods");
 
         eventually(() -> assertThat(status(3).get("nodes").findValuesAsText("state"))
