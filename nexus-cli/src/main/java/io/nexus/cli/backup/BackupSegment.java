@@ -11,6 +11,7 @@ import io.nexus.statemachine.rows.CutoffsRow;
 import io.nexus.statemachine.rows.CutoffsRow.Cutoff;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.HistoryRow;
+import io.nexus.statemachine.rows.IdleOptInsRow;
 import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.PoolRow;
 import io.nexus.statemachine.rows.RowKeys;
@@ -18,6 +19,7 @@ import io.nexus.statemachine.rows.UnitRow;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -141,6 +143,7 @@ final class BackupSegment {
                 summaryOf(key).addressRowCount++;
                 summaryOf(key).reserved.add(RowKeys.unit(key));
             }
+            case RowKeys.IDLE_OPT_INS -> asOptInRows(value).forEach(row -> summaryOf(row.key()).addressRowCount++);
             case RowKeys.GROUP_BINDING -> hasBindings = true;
             default -> {} // Other rows belong to the source cluster's log and are not restored.
         }
@@ -178,8 +181,24 @@ final class BackupSegment {
                 }
             } else if (kind == RowKeys.RESERVATION || kind == RowKeys.BLOCK || kind == RowKeys.OPT_IN) {
                 consumer.accept(RowKeys.instance(key), new RowChange(key, value));
+            } else if (kind == RowKeys.IDLE_OPT_INS) {
+                for (RowChange row : asOptInRows(value)) {
+                    consumer.accept(RowKeys.instance(row.key()), row);
+                }
             }
         });
+    }
+
+    /** A restore may put the pools into other segments, so each pool gets its own row for a BNG that has not used it. */
+    private List<RowChange> asOptInRows(byte[] idleOptIns) {
+        IdleOptInsRow row = IdleOptInsRow.decode(idleOptIns);
+        return row.groups().stream()
+                .flatMap(group -> group.pools().stream()
+                        .filter(summaries::containsKey)
+                        .mapToObj(instance -> new RowChange(
+                                RowKeys.optIn(instance, row.label()),
+                                group.optIn().encode())))
+                .toList();
     }
 
     /** Visits the history of allocations and reservations. Every call yields the same rows in the same order. */

@@ -15,6 +15,7 @@ import io.nexus.statemachine.rows.CutoffsRow;
 import io.nexus.statemachine.rows.ExpiryGuardRow;
 import io.nexus.statemachine.rows.HistoryNoteRow;
 import io.nexus.statemachine.rows.HistoryRow;
+import io.nexus.statemachine.rows.IdleOptInsRow;
 import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.OptInRow;
 import io.nexus.statemachine.rows.PoolRow;
@@ -97,6 +98,7 @@ final class RowFormats {
             case "HISTORY_NOTE" -> HistoryNoteRow.decode(value).encode();
             case "SYNC" -> SyncRow.decode(value).encode();
             case "AWAITED_TABLES" -> AwaitedTablesRow.decode(value).encode();
+            case "IDLE_OPT_INS" -> IdleOptInsRow.decode(value).encode();
             case "OPT_IN" -> OptInRow.decode(value).encode();
             case "REUSE_WAIT" -> ReuseWaitRow.decode(value).encode();
             case "TABLE_PAGE" -> TablePageRow.decode(value).encode();

@@ -146,8 +146,8 @@ public final class SegmentEngine implements Engine {
         long nextMillis = Math.max(previousMillis, batch.stampMillis());
         state.guard.advance(previousMillis, nextMillis, batch.commands());
         clockMillis = nextMillis; // after the guard, so that due() sees an outage in one of the two
-        try (BatchTransaction transaction = new BatchTransaction(
-                stored, state.expiry, state.guard, state.crowds, clockMillis, incarnation, seq, listener)) {
+        try (BatchTransaction transaction =
+                new BatchTransaction(stored, state, clockMillis, incarnation, seq, listener)) {
             BatchDispatcher dispatcher = new BatchDispatcher(state, stored, transaction, releasedPerBatch, listener);
             dispatcher.advance(previousMillis);
             List<Outcome> outcomes = new ArrayList<>(batch.commands().size());
@@ -166,8 +166,8 @@ public final class SegmentEngine implements Engine {
      */
     public List<RowUpdate> hold(List<LeaseHold> leases, int incarnation, long seq) {
         Rows stored = Invariant.present(rows, "segment %d is not loaded", segment);
-        try (BatchTransaction transaction = new BatchTransaction(
-                stored, state.expiry, state.guard, state.crowds, clockMillis, incarnation, seq, listener)) {
+        try (BatchTransaction transaction =
+                new BatchTransaction(stored, state, clockMillis, incarnation, seq, listener)) {
             for (LeaseHold lease : leases) {
                 PoolState pool = state.pools.get(lease.instance());
                 if (pool != null) {

@@ -15,6 +15,7 @@ import io.nexus.statemachine.rows.CollisionRow;
 import io.nexus.statemachine.rows.CountersRow;
 import io.nexus.statemachine.rows.ExpiryGuardRow;
 import io.nexus.statemachine.rows.HistoryNoteRow;
+import io.nexus.statemachine.rows.IdleOptInsRow;
 import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.OptInRow;
 import io.nexus.statemachine.rows.PoolRow;
@@ -110,6 +111,7 @@ final class RowAudit {
             case RowKeys.TABLE_PAGE -> TablePageRow.decode(value);
             case RowKeys.AWAITED_TABLES -> AwaitedTablesRow.decode(value);
             case RowKeys.OPT_IN -> OptInRow.decode(value);
+            case RowKeys.IDLE_OPT_INS -> IdleOptInsRow.decode(value);
             case RowKeys.REUSE_WAIT -> ReuseWaitRow.decode(value);
             case RowKeys.LEARNING -> LearningRow.decode(value);
             case RowKeys.BNG -> BngRow.decode(value);

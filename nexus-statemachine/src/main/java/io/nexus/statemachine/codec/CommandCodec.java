@@ -278,6 +278,7 @@ public final class CommandCodec {
             case IMPORT_ALLOCATION -> new ImportAllocation(readAllocate(reader), reader.bool());
             case RECLAIM -> readReclaim(reader);
             case ListingCodec.TYPE, ListingCodec.STEP_5 -> ListingCodec.read(type, reader);
+            case ListingCodec.SURVEY, ListingCodec.COUNT_IDLE -> ListingCodec.readSegmentStep(type, reader);
             case SyncCodec.CALL,
                     SyncCodec.CALL_5,
                     SyncCodec.OPEN_POOL,

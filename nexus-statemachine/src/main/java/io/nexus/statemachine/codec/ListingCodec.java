@@ -2,9 +2,11 @@ package io.nexus.statemachine.codec;
 
 import io.nexus.statemachine.command.ListingStep;
 import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.SegmentListingStep;
 import io.nexus.statemachine.model.FeatureLevel;
+import java.util.List;
 
-/** Encodes {@link ListingStep} and its outcome. */
+/** Encodes {@link ListingStep}, {@link SegmentListingStep} and their outcomes. */
 final class ListingCodec {
     /** The type byte of both. */
     static final int TYPE = 157;
@@ -12,7 +14,49 @@ final class ListingCodec {
     /** The type byte of a step of feature level 5, which ends with the period. */
     static final int STEP_5 = 175;
 
+    /** The type byte of a survey and of its outcome. */
+    static final int SURVEY = 185;
+
+    static final int COUNT_IDLE = 186;
+
     private ListingCodec() {}
+
+    static void write(ByteWriter out, SegmentListingStep step) {
+        if (step instanceof SegmentListingStep.Survey survey) {
+            ListCodec.write(out.u8(SURVEY).string(survey.label()), survey.pools(), ByteWriter::vint31);
+        } else if (step instanceof SegmentListingStep.CountIdle count) {
+            LeaseUsageCodec.writeBng(out.u8(COUNT_IDLE).string(count.label()), count.bng());
+            SyncCodec.writeToken(out, count.token()).vint(count.ageMillis()).vint(count.periodMillis());
+            ListCodec.write(out, count.shown(), ByteWriter::vint31);
+            ListCodec.write(out, count.others(), ByteWriter::vint31);
+        }
+    }
+
+    static SegmentListingStep readSegmentStep(int type, ByteReader in) {
+        return type == SURVEY
+                ? new SegmentListingStep.Survey(in.string(), readInstances(in))
+                : new SegmentListingStep.CountIdle(
+                        in.string(),
+                        LeaseUsageCodec.readBng(in),
+                        SyncCodec.readToken(in),
+                        in.vint(),
+                        in.vint(),
+                        readInstances(in),
+                        readInstances(in));
+    }
+
+    private static List<Integer> readInstances(ByteReader in) {
+        return ListCodec.read(in, 1, ByteReader::vint31);
+    }
+
+    static void writeOutcome(ByteWriter out, Outcome.Surveyed outcome) {
+        ListCodec.write(SyncCodec.writeToken(out.u8(SURVEY), outcome.token()), outcome.used(), ByteWriter::vint31);
+        out.bool(outcome.isOptedIn());
+    }
+
+    static Outcome readSurveyed(ByteReader in) {
+        return new Outcome.Surveyed(SyncCodec.readToken(in), readInstances(in), in.bool());
+    }
 
     static void write(ByteWriter out, ListingStep step) {
         boolean isLevel5 = step.requiredFeatureLevel() == FeatureLevel.LEVEL_5;

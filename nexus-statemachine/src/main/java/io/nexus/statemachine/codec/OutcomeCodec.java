@@ -63,6 +63,8 @@ public final class OutcomeCodec {
             write(writer.u8(REPLAYED), replayed.first());
         } else if (outcome instanceof Outcome.Compared compared) {
             ListingCodec.writeOutcome(writer, compared);
+        } else if (outcome instanceof Outcome.Surveyed surveyed) {
+            ListingCodec.writeOutcome(writer, surveyed);
         } else if (outcome instanceof Outcome.Synchronized answer) {
             SyncCodec.writeOutcome(writer.u8(answer.details() == null ? SYNCHRONIZED : SYNCHRONIZED_5), answer);
         } else if (outcome instanceof Outcome.Pinned pinned) {
@@ -87,6 +89,7 @@ public final class OutcomeCodec {
     private static Outcome read(int type, ByteReader reader) {
         return switch (type) {
             case ListingCodec.TYPE -> ListingCodec.readOutcome(reader);
+            case ListingCodec.SURVEY -> ListingCodec.readSurveyed(reader);
             case SYNCHRONIZED -> SyncCodec.readOutcome(reader, false);
             case SYNCHRONIZED_5 -> SyncCodec.readOutcome(reader, true);
             case PINNED -> new Outcome.Pinned(DedupCodec.readTargets(reader));

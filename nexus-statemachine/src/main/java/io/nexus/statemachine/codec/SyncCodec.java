@@ -3,6 +3,7 @@ package io.nexus.statemachine.codec;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ListingStep;
 import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.SegmentListingStep;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.FeatureLevel;
@@ -55,6 +56,8 @@ public final class SyncCodec {
         } else if (command instanceof SyncCommand.RequestTable request) {
             out.u8(REQUEST_TABLE).string(request.gateway()).u64(request.tenant());
         } else if (command instanceof ListingStep step) {
+            ListingCodec.write(out, step);
+        } else if (command instanceof SegmentListingStep step) {
             ListingCodec.write(out, step);
         } else if (command instanceof SyncCommand.Waive waive) {
             out.u8(WAIVE).vint31(waive.instance()).string(waive.bng());

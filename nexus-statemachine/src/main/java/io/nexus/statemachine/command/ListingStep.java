@@ -47,6 +47,11 @@ public record ListingStep(
         }
     }
 
+    /** Returns the epoch of the tokens that are valid for this BNG in this pool instance. */
+    public static long epoch(int instance, String label) {
+        return (long) instance << Integer.SIZE ^ label.hashCode();
+    }
+
     @Override
     public int requiredFeatureLevel() {
         return periodMillis != 0 || action.compareTo(Action.COUNT_TABLE) >= 0

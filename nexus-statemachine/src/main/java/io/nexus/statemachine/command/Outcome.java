@@ -29,6 +29,18 @@ public sealed interface Outcome {
     }
 
     /**
+     * The result of a {@link SegmentListingStep.Survey}.
+     *
+     * @param used the pool instances in which the BNG has something
+     * @param isOptedIn at least one of the pools expects the BNG's tables
+     */
+    record Surveyed(TableToken token, List<Integer> used, boolean isOptedIn) implements Outcome {
+        public Surveyed {
+            used = List.copyOf(used);
+        }
+    }
+
+    /**
      * The command succeeded.
      *
      * @param changed false if its effect was already in place

@@ -19,7 +19,8 @@ public sealed interface SyncCommand extends Command.Extension
                 SyncCommand.OpenPoolAwaiting,
                 SyncCommand.RequestTable,
                 SyncCommand.Waive,
-                ListingStep {
+                ListingStep,
+                SegmentListingStep {
     /** The words that tell the rejection of a pool whose new addresses wait from the others with its reason. */
     String TABLE_WAIT_REFUSAL = "wait for the session table of a BNG";
 

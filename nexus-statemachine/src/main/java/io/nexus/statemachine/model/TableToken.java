@@ -20,4 +20,8 @@ public record TableToken(long epoch, int incarnation, long seq, long atMillis) {
     public boolean precedes(Claim claim) {
         return precedes(claim.grant().incarnation(), claim.grant().seq());
     }
+
+    public TableToken withEpoch(long next) {
+        return new TableToken(next, incarnation, seq, atMillis);
+    }
 }

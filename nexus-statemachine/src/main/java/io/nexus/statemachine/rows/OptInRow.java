@@ -48,6 +48,20 @@ public record OptInRow(
         return new OptInRow(label, bng, periodMillis, false, nowMillis, nowMillis, 0, 0, 0, 0);
     }
 
+    OptInRow withoutSince() {
+        return new OptInRow(
+                label,
+                bng,
+                periodMillis,
+                usesPool,
+                0,
+                heardMillis,
+                lastBegunMillis,
+                earlierBegunMillis,
+                skipped,
+                skippedAtMillis);
+    }
+
     public OptInRow usingPool() {
         return new OptInRow(
                 label,
@@ -128,23 +142,29 @@ public record OptInRow(
     }
 
     public byte[] encode() {
-        ByteWriter out = new ByteWriter().u8(VERSION).string(label);
+        return write(new ByteWriter()).toByteArray();
+    }
+
+    ByteWriter write(ByteWriter out) {
+        out.u8(VERSION).string(label);
         LeaseUsageCodec.writeBng(out, bng);
         out.vint(periodMillis).bool(usesPool).vint(sinceMillis).vint(heardMillis);
-        return out.vint(lastBegunMillis)
-                .vint(earlierBegunMillis)
-                .vint(skipped)
-                .vint(skippedAtMillis)
-                .toByteArray();
+        return out.vint(lastBegunMillis).vint(earlierBegunMillis).vint(skipped).vint(skippedAtMillis);
     }
 
     /** Throws {@link io.nexus.statemachine.codec.MalformedBytesException} or IllegalArgumentException if the value is invalid. */
     public static OptInRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
+        OptInRow row = read(in);
+        in.end();
+        return row;
+    }
+
+    static OptInRow read(ByteReader in) {
         if (in.u8() != VERSION) {
             throw in.malformed("opt-in row has an unknown version");
         }
-        OptInRow row = new OptInRow(
+        return new OptInRow(
                 in.string(Attachment.GATEWAY_BYTES_MAX),
                 LeaseUsageCodec.readBng(in),
                 in.vint(),
@@ -155,7 +175,5 @@ public record OptInRow(
                 in.vint(),
                 in.vint(Integer.MAX_VALUE),
                 in.vint());
-        in.end();
-        return row;
     }
 }

@@ -40,6 +40,8 @@ public final class RowKeys {
     public static final byte AWAITED_TABLES = 0x0D;
 
     public static final byte OPT_IN = 0x0B;
+    /** Needs feature level 6. */
+    public static final byte IDLE_OPT_INS = 0x0A;
 
     public static final byte REUSE_WAIT = 0x0C;
 
@@ -228,6 +230,13 @@ public final class RowKeys {
         byte[] text = label.getBytes(StandardCharsets.UTF_8);
         byte[] key = ofInstance(OPT_IN, instance, INSTANCE_KEY_BYTES + text.length);
         System.arraycopy(text, 0, key, INSTANCE_KEY_BYTES, text.length);
+        return key;
+    }
+
+    /** Returns the key of an {@link IdleOptInsRow}, which belongs to no single pool instance. */
+    public static byte[] idleOptIns(String label) {
+        byte[] key = optIn(0, label);
+        key[0] = IDLE_OPT_INS;
         return key;
     }
 

@@ -12,6 +12,7 @@ import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.command.ListingStep;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Reclaim;
+import io.nexus.statemachine.command.SegmentListingStep;
 import io.nexus.statemachine.command.ShrinkPool;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.AddressRange;
@@ -137,7 +138,7 @@ public final class RandomModel {
     }
 
     public Command command() {
-        return switch (random.nextInt(41)) {
+        return switch (random.nextInt(43)) {
             case 36 -> syncCall();
             case 40 ->
                 new SyncCommand.OpenPoolAwaiting(
@@ -156,6 +157,16 @@ public final class RandomModel {
                         count(),
                         List.of(new ListingStep.Entry(prefix(), text())),
                         random.nextBoolean() ? 0 : count());
+            case 41 -> new SegmentListingStep.Survey(text(), List.of(count(), count()));
+            case 42 ->
+                new SegmentListingStep.CountIdle(
+                        "bng-" + count(),
+                        Bng.named("bng"),
+                        new TableToken(random.nextLong(), count(), count(), count()),
+                        count(),
+                        1L + count(),
+                        List.of(count()),
+                        List.of(count(), count()));
             case 38 -> new SyncCommand.Waive(count(), text());
             case 33 -> claimCall();
             case 34 -> new ClaimCommand.Disconnect(count(), identity(), generation());

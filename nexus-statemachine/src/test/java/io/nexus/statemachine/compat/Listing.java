@@ -8,6 +8,7 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ListingStep;
 import io.nexus.statemachine.command.ListingStep.Action;
 import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.SegmentListingStep;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.TableToken;
@@ -72,6 +73,22 @@ final class Listing {
     void countTable() {
         begin();
         apply(Action.COUNT_TABLE);
+    }
+
+    /** Sends a table that has no address, in the two steps for a whole segment. */
+    void countInSegment(boolean showsPool) {
+        List<Integer> pools = List.of(pool.instance(), 99);
+        if (pool.script().apply(new SegmentListingStep.Survey(label, pools)) instanceof Outcome.Surveyed surveyed) {
+            pool.script()
+                    .apply(new SegmentListingStep.CountIdle(
+                            label,
+                            bng,
+                            surveyed.token(),
+                            ageMillis,
+                            10_000,
+                            showsPool ? pools : List.of(),
+                            showsPool ? List.of() : pools));
+        }
     }
 
     private Command step(Action action) {

@@ -29,6 +29,7 @@ final class ListingScenarios {
                         Scenario.logs("missing-recent-session", ListingScenarios::missingRecentSession),
                         Scenario.logs("missing-suspect-address", ListingScenarios::missingSuspectAddress),
                         Scenario.logs("replaced-session", ListingScenarios::replacedSession),
+                        Scenario.logs("idle-bng", ListingScenarios::idleBng),
                         Scenario.logs("listing-token", ListingScenarios::listingToken))
                 .flatMap(Function.identity());
     }
@@ -198,6 +199,19 @@ final class ListingScenarios {
         s.maybe(later::update);
         listing.begin();
         listing.apply(Action.COMPARE, Action.END_REPLACED);
+    }
+
+    /** A BNG without a session in the pool is opted in there, and keeps its tables when it begins to use the pool. */
+    private static void idleBng(Scenario s) {
+        ScenarioPool pool = ScenarioPool.open(s);
+        Listing listing = new Listing(pool);
+        s.maybeOneOf(listing::optIn, listing::mark, () -> pool.radiusSession().logIn());
+        listing.countInSegment(true);
+        s.maybeOneOf(pool::loseWrites, pool::seal, () -> listing.apply(Action.OPT_OUT));
+        s.pause(10, 0, 130, 700_000);
+        listing.countInSegment(s.oneOf(List.of(true, false)));
+        s.usually(() -> pool.radiusSession().logIn());
+        listing.countInSegment(true);
     }
 
     /** A token is valid for an hour, and a listing from before the end of a loss ends nothing. */

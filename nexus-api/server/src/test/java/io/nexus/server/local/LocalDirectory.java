@@ -17,6 +17,7 @@ import io.nexus.statemachine.rows.AwaitedTablesRow;
 import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.CountersRow;
+import io.nexus.statemachine.rows.IdleOptInsRow;
 import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.OptInRow;
 import io.nexus.statemachine.rows.PoolRow;
@@ -26,6 +27,7 @@ import io.nexus.statemachine.storage.NodeStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -231,6 +233,12 @@ public final class LocalDirectory implements PoolDirectory {
         if (pool != null) {
             store.segment(pool.segment())
                     .scan(RowKeys.optIn(instance, ""), (key, value) -> rows.add(OptInRow.decode(value)));
+            store.segment(pool.segment())
+                    .scan(
+                            RowKeys.allOf(RowKeys.IDLE_OPT_INS),
+                            (key, value) -> Optional.ofNullable(
+                                            IdleOptInsRow.decode(value).in(instance))
+                                    .ifPresent(rows::add));
         }
         return rows;
     }

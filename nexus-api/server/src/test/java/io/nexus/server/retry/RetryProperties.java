@@ -140,6 +140,8 @@ final class RetryProperties {
             "LastResort",
             // Of the RPCs without a request id.
             "ListingStep",
+            "Survey",
+            "CountIdle",
             "RequestTable",
             "RestoreRows",
             "NoteRecords",

@@ -3,7 +3,6 @@ package io.nexus.server.simulation;
 import io.nexus.api.v1.ListingRequest;
 import io.nexus.api.v1.ListingResponse;
 import io.nexus.cluster.error.Problem;
-import io.nexus.statemachine.command.ListingStep.Action;
 import io.nexus.statemachine.model.Reason;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ListingChannel {
     private static final int DELAY_MILLIS_MAX = 200_000;
+    private static final List<String> READING_STEPS = List.of("SURVEY", "SCAN");
 
     /** Lets the {@link FaultyRouter} inject faults into a step's command. */
     private record Step(boolean reliable) implements Message {
@@ -50,8 +50,8 @@ final class ListingChannel {
         return over;
     }
 
-    CompletableFuture<ListingResponse> send(Action action, ListingRequest.Builder step) {
-        ListingRequest request = step.setStep(action.name()).build();
+    CompletableFuture<ListingResponse> send(String action, ListingRequest.Builder step) {
+        ListingRequest request = step.setStep(action).build();
         CompletableFuture<ListingResponse> answer = new CompletableFuture<>();
         if (meets(faultRate / 4)) {
             run.trace().reached(ListingScenario.STEP_LOST);
@@ -72,11 +72,11 @@ final class ListingChannel {
     }
 
     private void deliver(
-            Action action, ListingRequest request, int delayMillisMax, CompletableFuture<ListingResponse> answer) {
+            String action, ListingRequest request, int delayMillisMax, CompletableFuture<ListingResponse> answer) {
         SimulatedNode node = random.oneOf(cluster.nodes());
         // A table has up to 30 steps, so few would be complete if each had the failure rate of a packet's command.
         loop.after(random.between(1, delayMillisMax), new Step(random.chance(0.9)), () -> {
-            var unused = (action.compareTo(Action.PROTECT) < 0
+            var unused = (READING_STEPS.contains(action)
                             ? node.listings.compare(request, node.context())
                             : node.listings.apply(request, node.context()))
                     .whenComplete((response, thrown) -> {

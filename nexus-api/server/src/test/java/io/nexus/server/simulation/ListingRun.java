@@ -7,7 +7,9 @@ import io.nexus.api.v1.ListingResponse;
 import io.nexus.cluster.error.Problem;
 import io.nexus.cluster.error.Problems;
 import io.nexus.statemachine.command.ListingStep.Action;
+import io.nexus.statemachine.command.SegmentListingStep;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.RadiusAttribute;
 import io.nexus.statemachine.rows.LearningRow;
 import java.util.HashMap;
 import java.util.List;
@@ -16,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +32,7 @@ final class ListingRun {
     private final Listing listing;
     private final ListingRequest base;
     private final String name;
-    private final Map<PoolEntry, String> tokens = new HashMap<>();
+    private ListingResponse survey = ListingResponse.getDefaultInstance();
     private final Map<PoolEntry, List<ListingEntry>> missing = new HashMap<>();
     private final Map<PoolEntry, List<ListingEntry>> replaced = new HashMap<>();
 
@@ -58,11 +61,13 @@ final class ListingRun {
      */
     CompletableFuture<@Nullable Problem> start(Supplier<CompletableFuture<?>> read) {
         log("begins");
-        return inEachPool(this::begin)
+        return channel.send(SegmentListingStep.SURVEY, base.toBuilder())
+                .thenAccept(response -> survey = response)
                 .thenCompose(done -> read.get())
                 .thenCompose(done -> inEachPool(this::scan))
                 .thenCompose(done -> inEachPool(this::protect))
                 .thenCompose(done -> inEachPool(this::complete))
+                .thenCompose(done -> countIdle())
                 .handle((done, thrown) -> {
                     Problem failure = thrown == null ? null : Problems.of(thrown);
                     log(failure == null ? "is counted" : "fails: " + failure.message());
@@ -73,13 +78,29 @@ final class ListingRun {
     private CompletableFuture<?> inEachPool(Function<PoolEntry, CompletableFuture<?>> step) {
         CompletableFuture<?> steps = CompletableFuture.completedFuture(null);
         for (PoolEntry pool : cluster.pools()) {
-            steps = steps.thenCompose(done -> step.apply(pool));
+            if (survey.getUsedPoolIdsList().contains(pool.spec().id())
+                    || !listedIn(pool).isEmpty()) {
+                steps = steps.thenCompose(done -> step.apply(pool));
+            }
         }
         return steps;
     }
 
-    private CompletableFuture<?> begin(PoolEntry pool) {
-        return send(Action.BEGIN, pool, List.of()).thenAccept(response -> tokens.put(pool, response.getToken()));
+    private CompletableFuture<?> countIdle() {
+        if (survey.getUsedPoolIdsCount() == cluster.pools().size()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        listing.mayBeCounted = true;
+        ListingRequest.Builder request = base.toBuilder().setToken(survey.getToken());
+        Stream.of(RadiusAttribute.values()).forEach(kind -> request.addRadiusAttributes(kind.text()));
+        return channel.send(SegmentListingStep.COUNT_IDLE, request);
+    }
+
+    private List<ListingEntry> listedIn(PoolEntry pool) {
+        return listing.users.keySet().stream()
+                .filter(address -> pool.spec().contains(SimulatedCluster.prefix(address)))
+                .map(this::entry)
+                .toList();
     }
 
     private CompletableFuture<?> scan(PoolEntry pool) {
@@ -93,11 +114,7 @@ final class ListingRun {
     }
 
     private CompletableFuture<?> protect(PoolEntry pool) {
-        List<ListingEntry> listed = listing.users.keySet().stream()
-                .filter(address -> pool.spec().contains(SimulatedCluster.prefix(address)))
-                .map(this::entry)
-                .toList();
-        return sendIfAny(Action.PROTECT, pool, listed)
+        return sendIfAny(Action.PROTECT, pool, listedIn(pool))
                 .thenAccept(response -> replaced.put(
                         pool,
                         entries(
@@ -140,10 +157,10 @@ final class ListingRun {
 
     private CompletableFuture<ListingResponse> send(Action action, PoolEntry pool, List<ListingEntry> entries) {
         return channel.send(
-                action,
+                action.name(),
                 base.toBuilder()
                         .setPoolId(pool.spec().id())
-                        .setToken(tokens.getOrDefault(pool, ""))
+                        .setToken(survey.getToken())
                         .addAllEntries(entries));
     }
 

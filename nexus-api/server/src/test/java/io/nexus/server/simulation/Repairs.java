@@ -82,7 +82,9 @@ final class Repairs {
         for (PoolEntry pool : cluster.pools()) {
             SegmentImage image = backup.get(pool.segment());
             beginLearning(pool, image);
-            List<RowChange> current = image.rowsOf(pool, RowKeys.ALLOCATION, RowKeys.BLOCK, RowKeys.OPT_IN);
+            List<RowChange> current =
+                    new ArrayList<>(image.rowsOf(pool, RowKeys.ALLOCATION, RowKeys.BLOCK, RowKeys.OPT_IN));
+            current.addAll(image.idleOptInsOf(pool));
             int half = current.size() / 2;
             restoreRows(pool, 0, current.subList(0, half), Restoration.Stage.FILLING);
             restoreRows(pool, half, current.subList(half, current.size()), Restoration.Stage.SERVING);

@@ -3,6 +3,7 @@ package io.nexus.server.simulation;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.RowChange;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.rows.IdleOptInsRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.storage.NodeStore;
 import io.nexus.statemachine.storage.RowUpdate;
@@ -11,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** All rows of a segment at one position, as a backup or a stopped replica has them. */
 record SegmentImage(Position position, NavigableMap<byte[], byte[]> rows) {
@@ -65,6 +67,16 @@ record SegmentImage(Position position, NavigableMap<byte[], byte[]> rows) {
                 .filter(row -> List.of(kinds).contains(RowKeys.kind(row.getKey()))
                         && RowKeys.instance(row.getKey()) == pool.instance())
                 .map(row -> new RowChange(row.getKey(), row.getValue()))
+                .toList();
+    }
+
+    /** Returns an OPT_IN row for each BNG that is opted in without having used the pool, as a restore sends it. */
+    List<RowChange> idleOptInsOf(PoolEntry pool) {
+        return rows.entrySet().stream()
+                .filter(row -> RowKeys.kind(row.getKey()) == RowKeys.IDLE_OPT_INS)
+                .flatMap(row ->
+                        Stream.ofNullable(IdleOptInsRow.decode(row.getValue()).in(pool.instance())))
+                .map(optIn -> new RowChange(RowKeys.optIn(pool.instance(), optIn.label()), optIn.encode()))
                 .toList();
     }
 

@@ -23,6 +23,7 @@ import io.nexus.statemachine.rows.AwaitedTablesRow;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.CollisionRow;
 import io.nexus.statemachine.rows.CountersRow;
+import io.nexus.statemachine.rows.IdleOptInsRow;
 import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.NexusIndexRule;
 import io.nexus.statemachine.rows.OptInRow;
@@ -430,7 +431,10 @@ final class SimulatedCluster implements AutoCloseable {
     @Nullable
     OptInRow optIn(PoolEntry pool, String label) {
         byte[] row = store.segment(pool.segment()).get(RowKeys.optIn(pool.instance(), label));
-        return row == null ? null : OptInRow.decode(row);
+        byte[] idle = store.segment(pool.segment()).get(RowKeys.idleOptIns(label));
+        return row != null
+                ? OptInRow.decode(row)
+                : idle == null ? null : IdleOptInsRow.decode(idle).in(pool.instance());
     }
 
     /** Returns the pool's row for a BNG on the API, or null. */

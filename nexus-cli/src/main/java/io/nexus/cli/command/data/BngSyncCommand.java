@@ -10,6 +10,7 @@ import io.nexus.cli.output.JsonOutput;
 import io.nexus.cli.output.Table;
 import io.nexus.cli.transfer.listing.BngSyncResult;
 import io.nexus.cli.transfer.listing.BngSyncRun;
+import io.nexus.cli.transfer.listing.ListingClient;
 import io.nexus.cli.transfer.listing.ListingRow;
 import io.nexus.statemachine.command.ListingStep;
 import java.io.IOException;
@@ -18,7 +19,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
@@ -89,10 +92,15 @@ public final class BngSyncCommand implements Callable<Integer> {
         BngSyncRun.Options options =
                 new BngSyncRun.Options(source.bng, poolIds, space, applies, isComplete, isForced, period());
         BngSyncResult result;
+        Set<String> stillLearning = new TreeSet<>();
         try (NexusClient client = server.client(server.servers(), Duration.ZERO)) {
-            result = new BngSyncRun(client, options, server::warn).run(ageSeconds, source::read);
+            ListingClient listings = new ListingClient(client);
+            result = new BngSyncRun(listings, options, server::warn).run(ageSeconds, source::read);
+            if (stillLearning.addAll(result.learningPools())) {
+                stillLearning.retainAll(listings.learningPools(space));
+            }
         }
-        print(result);
+        print(result, stillLearning);
         if (isComplete) {
             for (String id : result.omittedPools()) {
                 server.warn("The listing has no address of pool " + id
@@ -123,7 +131,7 @@ public final class BngSyncCommand implements Callable<Integer> {
         return periodSeconds.intValue();
     }
 
-    private void print(BngSyncResult result) {
+    private void print(BngSyncResult result, Set<String> stillLearning) {
         if (server.json()) {
             server.printExact(JsonOutput.write(new TreeMap<>(Map.of(
                     "bng",
@@ -135,7 +143,7 @@ public final class BngSyncCommand implements Callable<Integer> {
                     "doubts",
                     result.doubts(),
                     "learning_pools",
-                    result.learningPools(),
+                    stillLearning,
                     "rows",
                     result.rows().stream().map(BngSyncCommand::json).toList()))));
             return;
@@ -164,7 +172,7 @@ public final class BngSyncCommand implements Callable<Integer> {
             server.print(
                     "Nothing was changed. --apply protects the listed addresses, and --apply --complete also ends the missing sessions.");
         }
-        result.learningPools().stream()
+        stillLearning.stream()
                 .filter(result.usedPools()::contains)
                 .forEach(id -> server.print(
                         "Pool " + id + " still learns; `nexus pool show " + id + "` says what it awaits."));

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  *
  * @param doubts the signs that the listing is cut short, as sentences
  * @param isRefused the listing was given as complete, but ended no session because of the doubts
- * @param learningPools the selected pools that still learn after the run
+ * @param learningPools the selected pools that were learning before the run
  * @param usedPools the pools in which the BNG has addresses, according to Nexus or to the listing
  * @param omittedPools the pools whose sessions stay only because the listing has none of their addresses
  */

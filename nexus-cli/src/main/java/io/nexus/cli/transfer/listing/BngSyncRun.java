@@ -1,26 +1,25 @@
 package io.nexus.cli.transfer.listing;
 
-import io.nexus.api.client.NexusClient;
-import io.nexus.api.client.ReadAt;
 import io.nexus.api.v1.BngStatus;
-import io.nexus.api.v1.ListBngsRequest;
-import io.nexus.api.v1.ListPoolsRequest;
-import io.nexus.api.v1.Pool;
+import io.nexus.api.v1.ListingRequest;
+import io.nexus.api.v1.ListingResponse;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
-import io.nexus.cli.common.Responses;
 import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.transfer.listing.ListingRow.Result;
 import io.nexus.cli.transfer.validation.KnownPool;
 import io.nexus.cluster.common.Remedy;
 import io.nexus.server.mapping.BngMapper;
+import io.nexus.statemachine.command.SegmentListingStep;
+import io.nexus.statemachine.model.RadiusAttribute;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reconciles Nexus with one listing of one BNG. It prints nothing, so several runs may share a client and run at the same time. */
 public final class BngSyncRun {
@@ -38,17 +37,17 @@ public final class BngSyncRun {
             boolean isForced,
             int periodSeconds) {}
 
-    /** Supplies the listing. A run calls it once, after it has taken the pools' tokens. */
+    /** Supplies the listing. A run calls it once, after it has taken the segments' tokens. */
     @FunctionalInterface
     public interface ListingReader {
         SessionListing read() throws IOException, InterruptedException;
     }
 
-    private final NexusClient client;
+    private final ListingClient client;
     private final Options options;
     private final Consumer<String> warnings;
 
-    public BngSyncRun(NexusClient client, Options options, Consumer<String> warnings) {
+    public BngSyncRun(ListingClient client, Options options, Consumer<String> warnings) {
         this.client = client;
         this.options = options;
         this.warnings = warnings;
@@ -56,55 +55,68 @@ public final class BngSyncRun {
 
     /** Blocks until the listing has been read, compared and, if the options say so, applied. */
     public BngSyncResult run(IntSupplier ageSeconds, ListingReader reader) throws IOException, InterruptedException {
-        List<Pool> visible = pools();
-        List<KnownPool> pools = inOneSpace(
-                visible.stream().map(pool -> KnownPool.of(pool.getSpec())).toList());
-        boolean namesPools = !options.poolIds().isEmpty();
-        Set<String> selected = Set.copyOf(
-                namesPools
-                        ? options.poolIds()
-                        : pools.stream().map(KnownPool::id).toList());
-        ListingComparison comparison = new ListingComparison(client, options, pools, selected, ageSeconds);
-        comparison.compare(reader.read());
+        ListingClient.PoolList known = client.pools(options.space());
+        List<KnownPool> pools = inOneSpace(known.pools());
+        ListingRequest.Builder request = ListingRequest.newBuilder()
+                .setBng(options.bng())
+                .setSpace(pools.get(0).space());
+        ListingResponse survey =
+                client.inTurn(() -> client.compare(request.clone().setStep(SegmentListingStep.SURVEY)));
+        // The listing counts as no newer than the list of pools, because the run ignores the addresses that a pool has
+        // gained since.
+        request.setToken(survey.getToken()).setAgeSeconds(Math.max(ageSeconds.getAsInt(), known.ageSeconds()));
+        SessionListing listing = reader.read();
+        Set<String> named = new HashSet<>(options.poolIds());
+        Set<String> used = Set.copyOf(survey.getUsedPoolIdsList());
+        return client.inTurn(() -> {
+            List<PoolListing> visited = pools.stream()
+                    .filter(pool -> named.contains(pool.id())
+                            || used.contains(pool.id())
+                            || !listing.unitsOf(pool).isEmpty())
+                    .map(pool -> new PoolListing(client, pool, request.build()))
+                    .toList();
+            Set<String> selected =
+                    named.isEmpty() ? pools.stream().map(KnownPool::id).collect(Collectors.toSet()) : named;
+            ListingComparison comparison = new ListingComparison(options, visited, selected);
+            comparison.compare(listing);
+            BngSyncResult result = judgeAndApply(
+                    comparison,
+                    survey.getOptedIn(),
+                    known.learning().stream().filter(selected::contains).collect(Collectors.toSet()));
+            if (options.periodSeconds() != 0 && !result.isRefused() && named.isEmpty() && !used.containsAll(selected)) {
+                countInIdlePools(comparison, request);
+            }
+            return result;
+        });
+    }
+
+    private BngSyncResult judgeAndApply(ListingComparison comparison, boolean isOptedIn, Set<String> learning) {
         boolean isIdle = options.periodSeconds() != 0 && comparison.rows().isEmpty();
-        if (!comparison.isOptedIn() && !options.isForced()) {
-            List<BngStatus> found = matchingBngs();
+        if (!isOptedIn && !options.isForced()) {
+            List<BngStatus> found = client.bngsCalled(options.bng());
             refuseBngOnApi(found);
             if (found.isEmpty() && !isIdle) {
                 requireTraceOfBng(comparison.rows());
             }
         }
-        List<String> doubts = comparison.doubts(learning(visible, selected));
+        List<String> doubts = comparison.doubts(learning);
         boolean isRefused = options.isComplete() && !options.isForced() && !doubts.isEmpty();
         if (options.applies()) {
             comparison.protect(!isRefused);
             if (options.isComplete() && !isRefused) {
-                comparison.complete(learning(visible, selected));
+                comparison.complete(learning);
             }
         }
         return new BngSyncResult(
-                comparison.rows(),
-                doubts,
-                isRefused,
-                learning(pools(), selected),
-                comparison.usedPools(),
-                comparison.omittedPools());
+                comparison.rows(), doubts, isRefused, learning, comparison.usedPools(), comparison.omittedPools());
     }
 
-    private List<Pool> pools() {
-        return Responses.await(client.listPools(ListPoolsRequest.newBuilder()
-                        .setSpace(options.space())
-                        .setConsistency(ReadAt.OWNER.consistency())
-                        .build()))
-                .getPoolsList();
-    }
-
-    private static Set<String> learning(List<Pool> pools, Set<String> selected) {
-        return pools.stream()
-                .filter(pool -> pool.getLearning().getPhase().equals("LEARNING"))
-                .map(pool -> pool.getSpec().getId())
-                .filter(selected::contains)
-                .collect(Collectors.toCollection(TreeSet::new));
+    /** A pool expects the tables of a BNG that has nothing in it too, so that the promise holds from that BNG's first login. */
+    private void countInIdlePools(ListingComparison comparison, ListingRequest.Builder request) {
+        Stream.of(RadiusAttribute.values())
+                .filter(comparison::shows)
+                .forEach(kind -> request.addRadiusAttributes(kind.text()));
+        client.apply(request.setStep(SegmentListingStep.COUNT_IDLE).setPeriodSeconds(options.periodSeconds()));
     }
 
     private List<KnownPool> inOneSpace(List<KnownPool> pools) {
@@ -130,13 +142,6 @@ public final class BngSyncRun {
                                     + ". List the sessions of one, and name it with --space, or with the key space in the timer's file.");
         }
         return pools.stream().filter(pool -> spaces.contains(pool.space())).toList();
-    }
-
-    private List<BngStatus> matchingBngs() {
-        return Responses.await(client.listBngs(ListBngsRequest.newBuilder()
-                        .setNameOrAddress(options.bng())
-                        .build()))
-                .getBngsList();
     }
 
     /** A listing is compared only with RADIUS sessions, so its result would say nothing about the leases of a BNG on the API. */

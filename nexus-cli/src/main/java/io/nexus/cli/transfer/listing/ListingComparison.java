@@ -1,11 +1,9 @@
 package io.nexus.cli.transfer.listing;
 
-import io.nexus.api.client.NexusClient;
 import io.nexus.api.v1.ListingEntry;
 import io.nexus.api.v1.ListingFinding;
 import io.nexus.cli.common.Plurals;
 import io.nexus.cli.transfer.listing.ListingRow.Result;
-import io.nexus.cli.transfer.validation.KnownPool;
 import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.command.ListingStep.Action;
 import io.nexus.statemachine.command.ListingStep.Verdict;
@@ -24,15 +22,14 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Compares a BNG's listing with the pools of one address space, and repairs the differences. This class decides what needs the whole
+ * Compares a BNG's listing with the pools in which the BNG has something, and repairs the differences. This class decides what needs the whole
  * listing. The pool checks each address again when it changes it, so concurrent logins are safe. Every method blocks.
  */
-public final class ListingComparison {
+final class ListingComparison {
     /** A complete listing may lack this many sessions that seem to be up, because their Stops are lost or on their way. */
     private static final int MISSING_TOLERATED = 3;
 
@@ -72,26 +69,15 @@ public final class ListingComparison {
 
     private record Session(Line line, String id) {}
 
-    /** Takes the tokens, so the caller must read the listing afterwards. Only the selected pools get results. */
-    public ListingComparison(
-            NexusClient client,
-            BngSyncRun.Options options,
-            List<KnownPool> space,
-            Set<String> selected,
-            IntSupplier ageSeconds) {
+    /** Only the selected pools get results. The others show whether a line is online with another kind of address. */
+    ListingComparison(BngSyncRun.Options options, List<PoolListing> pools, Set<String> selected) {
         // Otherwise a pool without a listed address may belong to another kind of session, which the BNG lists with
         // another command.
         this.coversAllSelected = options.isForced() || !options.poolIds().isEmpty();
         this.isForced = options.isForced();
         this.periodSeconds = options.periodSeconds();
-        this.pools = space.stream()
-                .map(pool -> new PoolListing(client, pool, options.bng(), ageSeconds))
-                .toList();
+        this.pools = pools;
         this.selected = selected;
-    }
-
-    public boolean isOptedIn() {
-        return pools.stream().anyMatch(pool -> pool.isOptedIn);
     }
 
     public void compare(SessionListing listing) {
@@ -200,6 +186,11 @@ public final class ListingComparison {
 
     private boolean covers(RadiusAttribute kind) {
         return isEmpty ? !isEmptyTable() : kinds.contains(kind);
+    }
+
+    /** Every listing can show IPv4 addresses, so an idle BNG is opted in for them before its first login. */
+    boolean shows(RadiusAttribute kind) {
+        return covers(kind) || (isEmptyTable() && kind == RadiusAttribute.FRAMED_IP_ADDRESS);
     }
 
     /** An idle BNG sends empty tables, but so may a broken command. Such a table therefore ends no session. */
@@ -326,9 +317,7 @@ public final class ListingComparison {
     /** Ends the missing sessions, and counts the table of an opted-in BNG. The learning ends first, because a pool would wait on for a BNG that loses its last session. */
     public void complete(Set<String> learningPools) {
         rows.forEach((pool, ofPool) -> {
-            // Every listing can show IPv4 addresses, so an idle BNG is opted in there before its first login.
-            boolean isShown = covers(pool)
-                    || (isEmptyTable() && pool.pool.addresses().first().family() == Family.IPV4);
+            boolean isShown = shows(pool.kind()) && !omitted.contains(pool);
             boolean isTable = periodSeconds != 0 && (isShown || (pool.isOptedIn && !lacksReportingSession(ofPool)));
             if ((covers(pool) || isTable) && learningPools.contains(pool.pool.id())) {
                 pool.send(Action.STOP_AWAITING, isShown ? periodSeconds : 0);

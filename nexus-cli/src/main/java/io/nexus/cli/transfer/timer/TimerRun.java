@@ -7,6 +7,7 @@ import io.nexus.api.client.NexusClientException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.transfer.listing.BngSyncResult;
 import io.nexus.cli.transfer.listing.BngSyncRun;
+import io.nexus.cli.transfer.listing.ListingClient;
 import io.nexus.cli.transfer.listing.ListingCommand;
 import io.nexus.cli.transfer.listing.SessionListing;
 import io.nexus.cli.transfer.timer.TimerConfig.Bng;
@@ -61,9 +62,10 @@ public final class TimerRun {
             return thread;
         });
         try (NexusClient client = new NexusClient(settings)) {
+            ListingClient listings = new ListingClient(client);
             CompletionService<BngSyncResult> finished = new ExecutorCompletionService<>(threads);
             IdentityHashMap<Future<BngSyncResult>, Bng> running = new IdentityHashMap<>();
-            config.bngs().forEach(bng -> running.put(finished.submit(() -> syncWithRetry(client, bng)), bng));
+            config.bngs().forEach(bng -> running.put(finished.submit(() -> syncWithRetry(listings, bng)), bng));
             while (!running.isEmpty()) {
                 Future<BngSyncResult> next = finished.poll(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
                 Future<BngSyncResult> reported =
@@ -91,7 +93,7 @@ public final class TimerRun {
     }
 
     /** The client retries each call. If one still fails for a passing reason, the run begins once more, with a new listing. */
-    private BngSyncResult syncWithRetry(NexusClient client, Bng bng) throws IOException, InterruptedException {
+    private BngSyncResult syncWithRetry(ListingClient client, Bng bng) throws IOException, InterruptedException {
         try {
             return sync(client, bng);
         } catch (NexusClientException e) {
@@ -103,7 +105,7 @@ public final class TimerRun {
         }
     }
 
-    private BngSyncResult sync(NexusClient client, Bng bng) throws IOException, InterruptedException {
+    private BngSyncResult sync(ListingClient client, Bng bng) throws IOException, InterruptedException {
         BngSyncRun.Options options =
                 new BngSyncRun.Options(bng.name(), bng.poolIds(), bng.space(), true, true, false, (int)
                         config.period().toSeconds());

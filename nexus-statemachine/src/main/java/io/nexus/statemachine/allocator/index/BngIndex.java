@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.PeekableIntIterator;
@@ -27,6 +28,35 @@ public final class BngIndex {
 
     private final ClaimIndex claims = new ClaimIndex();
     private final RoaringBitmap marked = new RoaringBitmap();
+    /** The units that are suspect because of each BNG, or have its mark. */
+    private final Map<Bng, RoaringBitmap> doubtful = new HashMap<>();
+
+    /** True if such a BNG has a session, a mark or a suspect address in the pool. */
+    public boolean knows(Predicate<Bng> isMeant) {
+        return units.keySet().stream().anyMatch(isMeant)
+                || doubtful.keySet().stream().anyMatch(isMeant);
+    }
+
+    /** Returns a new bitmap of the units that are suspect because of such a BNG, or have its mark. */
+    public RoaringBitmap doubtfulAt(Predicate<Bng> isMeant) {
+        RoaringBitmap found = new RoaringBitmap();
+        doubtful.keySet().stream().filter(isMeant).forEach(bng -> found.or(doubtful.get(bng)));
+        return found;
+    }
+
+    private static List<Bng> doubtfulBngsOf(@Nullable UnitRow row) {
+        Suspicion suspicion = row == null ? null : row.suspicion();
+        AllocationRow lease = row instanceof AllocationRow own ? own : suspicion == null ? null : suspicion.lease();
+        if (lease == null || (suspicion == null && !isMarked(row))) {
+            return List.of();
+        }
+        return Stream.concat(
+                        Stream.ofNullable(suspicion).map(Suspicion::bng),
+                        lease.usage().sessions().stream()
+                                .filter(ListingMark::isMark)
+                                .map(AccountingSession::bng))
+                .toList();
+    }
 
     /** Returns the leases and suspect units with a {@link ListingMark}. The caller must not modify them. */
     public RoaringBitmap marked() {
@@ -100,6 +130,7 @@ public final class BngIndex {
         } else {
             marked.remove((int) unit);
         }
+        move(doubtful, unit, doubtfulBngsOf(before), doubtfulBngsOf(after));
         List<Bng> was = bngsOf(before);
         List<Bng> is = bngsOf(after);
         count(after, is, 1);
@@ -107,14 +138,18 @@ public final class BngIndex {
         if (was.equals(is)) {
             return false;
         }
-        for (Bng bng : was) {
-            units.computeIfPresent(bng, (key, ofBng) -> {
+        move(units, unit, was, is);
+        return true;
+    }
+
+    private static void move(Map<Bng, RoaringBitmap> byBng, long unit, List<Bng> from, List<Bng> to) {
+        for (Bng bng : from) {
+            byBng.computeIfPresent(bng, (key, ofBng) -> {
                 ofBng.remove((int) unit);
                 return ofBng.isEmpty() ? null : ofBng;
             });
         }
-        is.forEach(bng -> units.computeIfAbsent(bng, key -> new RoaringBitmap()).add((int) unit));
-        return true;
+        to.forEach(bng -> byBng.computeIfAbsent(bng, key -> new RoaringBitmap()).add((int) unit));
     }
 
     /** Returns the units with a session at the BNG. The caller must not modify them. */

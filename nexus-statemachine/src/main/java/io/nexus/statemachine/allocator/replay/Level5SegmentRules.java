@@ -10,6 +10,11 @@ class Level5SegmentRules extends SegmentRules {
     }
 
     @Override
+    public boolean scansOwnAddressesOnly() {
+        return false;
+    }
+
+    @Override
     public boolean withholdsWithoutProof() {
         return false;
     }

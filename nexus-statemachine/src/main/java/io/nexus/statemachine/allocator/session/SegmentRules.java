@@ -23,6 +23,11 @@ public class SegmentRules {
         return true;
     }
 
+    /** A scan for a listing reads no suspect or marked address of another BNG, so its cost does not grow with the pool's BNGs. */
+    public boolean scansOwnAddressesOnly() {
+        return true;
+    }
+
     /** An address whose session may still be running goes to no other user name, even if the pool has no other address. */
     public boolean withholdsWithoutProof() {
         return true;

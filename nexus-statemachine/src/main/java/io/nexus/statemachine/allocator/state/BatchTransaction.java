@@ -78,24 +78,17 @@ public final class BatchTransaction implements AutoCloseable {
     public record DisputedUnit(PoolState pool, long unit, AllocationRow ended, List<AccountingSession> sessions) {}
 
     public BatchTransaction(
-            Rows rows,
-            ExpiryIndex expiry,
-            ExpiryGuard guard,
-            CrowdedNames crowds,
-            long clockMillis,
-            int incarnation,
-            long seq,
-            RuleListener listener) {
+            Rows rows, SegmentState state, long clockMillis, int incarnation, long seq, RuleListener listener) {
         this.suspects = new SuspectAddresses(this, listener);
         this.tableRows = new RowOverlay(rows);
-        this.tables = new SessionTables(this, tableRows);
+        this.tables = new SessionTables(this, tableRows, state.idleOptIns);
         this.waits = new ReuseWaits(this, tableRows);
         this.listener = listener;
         this.rows = rows;
-        this.subscribers = new SubscriberSearch(this, rows.holders(), crowds);
-        this.expiry = expiry;
-        this.guard = guard;
-        this.crowds = crowds;
+        this.subscribers = new SubscriberSearch(this, rows.holders(), state.crowds);
+        this.expiry = state.expiry;
+        this.guard = state.guard;
+        this.crowds = state.crowds;
         this.clockMillis = clockMillis;
         this.incarnation = incarnation;
         this.seq = seq;

@@ -9,7 +9,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link OptInRow}s of one pool. {@link SessionTables} changes them. Single-threaded. */
+/** The {@link OptInRow}s of one pool, which lack its {@link IdleOptIns}. {@link SessionTables} changes them. Single-threaded. */
 public final class OptedInBngs {
     private final NavigableMap<String, OptInRow> rows = new TreeMap<>();
     private @Nullable OptInRow slowest;
@@ -18,8 +18,8 @@ public final class OptedInBngs {
         return rows.get(label);
     }
 
-    public boolean isEmpty() {
-        return rows.isEmpty();
+    int size() {
+        return rows.size();
     }
 
     /** Returns a copy, in the order of the labels. */
@@ -34,7 +34,10 @@ public final class OptedInBngs {
 
     /** Replaces the row with this label, or with null removes it. */
     void put(String label, @Nullable OptInRow row) {
-        rows.compute(label, (same, before) -> row);
+        OptInRow before = row == null ? rows.remove(label) : rows.put(label, row);
+        if ((before == null || !before.usesPool()) && (row == null || !row.usesPool())) {
+            return;
+        }
         slowest = filter(all(), OptInRow::usesPool).stream()
                 .min(Comparator.comparingLong(OptInRow::earlierBegunMillis))
                 .orElse(null);

@@ -14,6 +14,7 @@ import io.nexus.statemachine.rows.CollisionRow;
 import io.nexus.statemachine.rows.CountersRow;
 import io.nexus.statemachine.rows.CutoffsRow;
 import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.IdleOptInsRow;
 import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.OptInRow;
 import io.nexus.statemachine.rows.PoolRow;
@@ -42,6 +43,7 @@ public final class SegmentState {
     public final ExpiryIndex expiry = new ExpiryIndex();
     public final ExpiryGuard guard = new ExpiryGuard(pools, expiry);
     public final CrowdedNames crowds = new CrowdedNames(pools);
+    public final IdleOptIns idleOptIns = new IdleOptIns();
     public final RecentCommands recent = new RecentCommands();
 
     public final RestartQueue restarts = new RestartQueue();
@@ -73,6 +75,7 @@ public final class SegmentState {
         poolsWithCutoffs.clear();
         poolsWithLosses.clear();
         synchronizing.clear();
+        idleOptIns.clear();
     }
 
     /** Rebuilds the state from the stored rows. Call {@link #clear} first. */
@@ -120,6 +123,7 @@ public final class SegmentState {
                 OptInRow row = OptInRow.decode(value);
                 poolOf(key).optedIn().put(row.label(), row);
             }
+            case RowKeys.IDLE_OPT_INS -> idleOptIns.put(IdleOptInsRow.decode(value));
             case RowKeys.REUSE_WAIT -> poolOf(key).putWait(RowKeys.unit(key), ReuseWaitRow.decode(value));
             case RowKeys.SYNC -> {
                 SyncRow row = SyncRow.decode(value);

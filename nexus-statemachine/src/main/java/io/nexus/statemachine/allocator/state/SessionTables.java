@@ -4,31 +4,62 @@ import static io.nexus.statemachine.allocator.session.Loops.any;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 import static io.nexus.statemachine.rows.OptInRow.LOGIN_MILLIS_MAX;
 
+import io.nexus.statemachine.command.SegmentListingStep;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.rows.BngRow;
+import io.nexus.statemachine.rows.IdleOptInsRow;
+import io.nexus.statemachine.rows.IdleOptInsRow.Group;
 import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.OptInRow;
 import io.nexus.statemachine.rows.RowKeys;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
 
 /**
  * Records which RADIUS BNGs send session tables to a pool, and up to which time those tables prove that an unlisted address is unused.
  * {@link ReuseWaits} applies that to the addresses. docs/concepts/session-tables.md numbers the rules. Lives for one batch.
  */
-public record SessionTables(BatchTransaction transaction, RowOverlay rows) {
-    /** Opts the BNG in, or updates its settings. Returns false if the pool has reached its limit of BNGs. */
-    public boolean optIn(PoolState pool, String label, Bng bng, long periodMillis) {
-        OptInRow row = pool.optedIn().get(label);
-        if (row == null && pool.optedIn().all().size() >= LearningRow.BNGS_MAX) {
-            return false;
-        }
-        // A node knows only the label of a BNG that has no session at the moment.
-        row = row == null
+public record SessionTables(BatchTransaction transaction, RowOverlay rows, IdleOptIns idle) {
+    /** Returns the opt-in with this label, whether the pool has its own row for it or not. */
+    public @Nullable OptInRow find(PoolState pool, String label) {
+        OptInRow own = pool.optedIn().get(label);
+        return own != null ? own : idle.get(label).in(pool.instance());
+    }
+
+    /** Returns all opt-ins of the pool. Those of the BNGs that have used it are cheaper to get from {@link PoolState#optedIn}. */
+    public List<OptInRow> all(PoolState pool) {
+        List<OptInRow> all = idle.in(pool.instance());
+        all.addAll(pool.optedIn().all());
+        return all;
+    }
+
+    private boolean isFull(PoolState pool) {
+        return pool.optedIn().size() + idle.size() >= LearningRow.BNGS_MAX
+                && all(pool).size() >= LearningRow.BNGS_MAX;
+    }
+
+    /** A node knows only the label of a BNG that has no session at the moment. */
+    private OptInRow withSettings(@Nullable OptInRow row, String label, Bng bng, long periodMillis) {
+        return row == null
                 ? OptInRow.of(label, bng, periodMillis, transaction.clockMillis())
                 : row.withSettings(bng.equals(Bng.named(label)) ? row.bng() : bng, periodMillis);
+    }
+
+    /** Opts the BNG in, or updates its settings. Returns false if the pool has reached its limit of BNGs. */
+    public boolean optIn(PoolState pool, String label, Bng bng, long periodMillis) {
+        OptInRow before = find(pool, label);
+        if (before == null && isFull(pool)) {
+            return false;
+        }
+        OptInRow row = withSettings(before, label, bng, periodMillis);
         put(pool, !row.usesPool() && any(pool.bngs().all(), row::mayBe) ? row.usingPool() : row);
         return true;
     }
@@ -42,37 +73,48 @@ public record SessionTables(BatchTransaction transaction, RowOverlay rows) {
 
     /** Stops waiting for the tables of these BNGs. Returns false if the pool has none of them. */
     public boolean optOut(PoolState pool, Predicate<OptInRow> isMeant) {
-        boolean hasAny = false;
-        for (OptInRow row : filter(pool.optedIn().all(), isMeant)) {
-            pool.optedIn().put(row.label(), null);
-            rows.put(RowKeys.optIn(pool.instance(), row.label()), null);
-            hasAny = true;
-        }
-        if (hasAny) {
+        return optOut(pool, filter(all(pool), isMeant));
+    }
+
+    private boolean optOut(PoolState pool, List<OptInRow> meant) {
+        meant.forEach(row -> remove(pool, row.label()));
+        if (!meant.isEmpty()) {
             transaction.waits().endProven(pool);
         }
-        return hasAny;
+        return !meant.isEmpty();
     }
 
     /** Gives up on the BNGs that have sent no table for {@code silent_bng_max}, and ends the waits that an earlier batch has left. */
-    public void advance(PoolState pool) {
-        if (!pool.optedIn().isEmpty()) {
-            optOut(pool, row -> pool.isSealed() || hasGivenUpTables(pool, row));
+    public void advance(Collection<PoolState> pools) {
+        for (IdleOptInsRow row : idle.all()) {
+            put(new IdleOptInsRow(row.label(), filter(row.groups(), group -> !hasStoppedTables(group.optIn()))));
         }
-        transaction.waits().endProven(pool);
+        for (PoolState pool : pools) {
+            optOut(
+                    pool,
+                    pool.isSealed() ? all(pool) : filter(pool.optedIn().all(), row -> hasGivenUpTables(pool, row)));
+            transaction.waits().endProven(pool);
+        }
+    }
+
+    private boolean hasStoppedTables(OptInRow row) {
+        ExpiryGuard guard = transaction.guard();
+        return guard.silentMillis(row.heardMillis()) > Math.max(guard.silenceMillis(), patienceMillis(row));
+    }
+
+    private static long patienceMillis(OptInRow row) {
+        return Math.max(row.patienceMillis(), TimeUnit.HOURS.toMillis(1));
     }
 
     /** A BNG that sends no accounting either is silent, and its sessions may go on. One that is back first gets time for a table. */
     private boolean hasGivenUpTables(PoolState pool, OptInRow row) {
-        ExpiryGuard guard = transaction.guard();
-        long patienceMillis = Math.max(row.patienceMillis(), TimeUnit.HOURS.toMillis(1));
-        return guard.silentMillis(row.heardMillis()) > Math.max(guard.silenceMillis(), patienceMillis)
-                && (!guard.keepsSilentBngs()
+        return hasStoppedTables(row)
+                && (!transaction.guard().keepsSilentBngs()
                         || !row.usesPool()
                         || any(
                                 pool.bngs().all(),
                                 bng -> row.mayBe(bng)
-                                        && isHeardFor(pool.bngTable().get(bng), patienceMillis)));
+                                        && isHeardFor(pool.bngTable().get(bng), patienceMillis(row))));
     }
 
     private boolean isHeardFor(@Nullable BngRow bng, long millis) {
@@ -83,15 +125,14 @@ public record SessionTables(BatchTransaction transaction, RowOverlay rows) {
 
     /** Notes a login or report. A BNG that has a session in the pool has been noted already. */
     public void onPacket(PoolState pool, Bng sender) {
-        if (!pool.optedIn().isEmpty() && pool.bngTable().get(sender) == null) {
+        if (pool.bngTable().get(sender) == null) {
             noteUse(pool, row -> row.mayBe(sender));
         }
     }
 
     /** Makes the pool's addresses wait for the tables of these BNGs too (rule 4). */
     public void noteUse(PoolState pool, Predicate<OptInRow> isMeant) {
-        filter(pool.optedIn().all(), row -> !row.usesPool() && isMeant.test(row))
-                .forEach(row -> put(pool, row.usingPool()));
+        filter(all(pool), row -> !row.usesPool() && isMeant.test(row)).forEach(row -> put(pool, row.usingPool()));
     }
 
     /**
@@ -99,11 +140,51 @@ public record SessionTables(BatchTransaction transaction, RowOverlay rows) {
      * could share a fault. The later one then does not count (rule 1).
      */
     public void count(PoolState pool, String label, long begunMillis) {
-        OptInRow row = pool.optedIn().get(label);
-        if (row != null && (row.lastBegunMillis() == 0 || begunMillis > afterSteps(row.heardMillis()))) {
-            put(pool, row.afterTable(begunMillis, transaction.clockMillis()));
+        OptInRow row = find(pool, label);
+        if (row != null && followsLastTable(row, begunMillis)) {
+            put(pool, afterTable(row, begunMillis));
             transaction.waits().endProven(pool);
         }
+    }
+
+    private OptInRow afterTable(OptInRow row, long begunMillis) {
+        return row.afterTable(begunMillis, transaction.clockMillis());
+    }
+
+    private boolean followsLastTable(OptInRow row, long begunMillis) {
+        return row.lastBegunMillis() == 0 || begunMillis > afterSteps(row.heardMillis());
+    }
+
+    /**
+     * Does what {@link #optIn} and {@link #count} would do in each of these pools, which the BNG has not used, but writes only one row.
+     * Returns false, and changes nothing, if a pool has reached its limit of BNGs.
+     */
+    public boolean countIdle(
+            List<PoolState> shown, List<PoolState> others, SegmentListingStep.CountIdle step, long begunMillis) {
+        String label = step.label();
+        if (any(shown, pool -> find(pool, label) == null && isFull(pool))) {
+            return false;
+        }
+        List<PoolState> pools = new ArrayList<>(shown);
+        pools.addAll(filter(others, pool -> find(pool, label) != null));
+        RoaringBitmap counted = new RoaringBitmap();
+        Map<@Nullable OptInRow, RoaringBitmap> byOptIn = new LinkedHashMap<>();
+        for (PoolState pool : pools) {
+            counted.add(pool.instance());
+            byOptIn.computeIfAbsent(find(pool, label), same -> new RoaringBitmap())
+                    .add(pool.instance());
+        }
+        pools.forEach(pool -> removeOwnRow(pool, label));
+        List<Group> groups = new ArrayList<>();
+        for (Group group : idle.get(label).groups()) {
+            groups.add(new Group(group.optIn(), RoaringBitmap.andNot(group.pools(), counted)));
+        }
+        byOptIn.forEach((before, instances) -> {
+            OptInRow row = withSettings(before, label, step.bng(), step.periodMillis());
+            groups.add(new Group(followsLastTable(row, begunMillis) ? afterTable(row, begunMillis) : row, instances));
+        });
+        put(new IdleOptInsRow(label, groups));
+        return true;
     }
 
     /**
@@ -114,7 +195,7 @@ public record SessionTables(BatchTransaction transaction, RowOverlay rows) {
      * @param hasReportedSince tests whether a session of the BNG in the pool has reported after a time
      */
     public void skip(PoolState pool, String label, long begunMillis, LongPredicate hasReportedSince) {
-        OptInRow row = pool.optedIn().get(label);
+        OptInRow row = find(pool, label);
         if (row == null || begunMillis <= afterSteps(row.skippedAtMillis()) + row.periodMillis() / 2) {
             return; // a retry, or a second timer
         }
@@ -125,7 +206,7 @@ public record SessionTables(BatchTransaction transaction, RowOverlay rows) {
         } else if (row.skipped() + 1 < OptInRow.MISSED_TABLES_MAX) {
             put(pool, row.afterSkip(transaction.clockMillis()));
         } else {
-            optOut(pool, row::equals);
+            optOut(pool, List.of(row));
         }
     }
 
@@ -154,7 +235,7 @@ public record SessionTables(BatchTransaction transaction, RowOverlay rows) {
         return pool.lostWrites().isLearning()
                 && pool.optedIn().slowest() != null
                 && any(
-                        pool.optedIn().all(),
+                        all(pool),
                         row -> !hasSeen(row, endedMillis)
                                 && (row.usesPool()
                                         || transaction.guard().silentMillis(Math.max(endedMillis, row.heardMillis()))
@@ -162,9 +243,35 @@ public record SessionTables(BatchTransaction transaction, RowOverlay rows) {
     }
 
     private void put(PoolState pool, OptInRow row) {
-        if (!row.equals(pool.optedIn().get(row.label()))) {
+        if (!row.equals(find(pool, row.label()))) {
+            removeIdle(pool, row.label());
             pool.optedIn().put(row.label(), row);
             rows.put(RowKeys.optIn(pool.instance(), row.label()), row.encode());
+        }
+    }
+
+    private void remove(PoolState pool, String label) {
+        removeIdle(pool, label);
+        removeOwnRow(pool, label);
+    }
+
+    private void removeOwnRow(PoolState pool, String label) {
+        if (pool.optedIn().get(label) != null) {
+            pool.optedIn().put(label, null);
+            rows.put(RowKeys.optIn(pool.instance(), label), null);
+        }
+    }
+
+    private void removeIdle(PoolState pool, String label) {
+        if (idle.get(label).in(pool.instance()) != null) {
+            put(idle.get(label).without(pool.instance()));
+        }
+    }
+
+    private void put(IdleOptInsRow row) {
+        if (!row.equals(idle.get(row.label()))) {
+            idle.put(row);
+            rows.put(RowKeys.idleOptIns(row.label()), row.groups().isEmpty() ? null : row.encode());
         }
     }
 }

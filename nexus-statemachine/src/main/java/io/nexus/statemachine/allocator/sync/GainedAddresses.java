@@ -168,7 +168,7 @@ public final class GainedAddresses {
         boolean haveUnknownOnesHadTime = pool.optedIn().slowest() != null || wait.radiusUntilMillis() <= now;
         return haveUnknownOnesHadTime
                 && all(
-                        pool.optedIn().all(),
+                        transaction.tables().all(pool),
                         row -> row.earlierBegunMillis() > wait.sinceMillis() || (!row.usesPool() && row.isOverdue(now)))
                 && all(pool.bngs().all(), bng -> bng.isOnApi() || hasReported(pool, bng, wait));
     }

@@ -39,13 +39,8 @@ record ListingHandler(SyncHandler.Context context, LearningHandler learning, Poo
             return new Outcome.Compared(current, List.of(), 0);
         }
         TableToken token = step.token();
-        if (token.epoch() != current.epoch()
-                || token.incarnation() != current.incarnation()
-                || token.seq() > current.seq()
-                || Math.abs(current.atMillis() - token.atMillis()) > TOKEN_MILLIS_MAX) {
-            return Rejections.invalid(
-                    "token",
-                    "is over an hour old, belongs to another BNG or pool, or precedes a recovery. List the sessions again.");
+        if (!isValid(token, current)) {
+            return invalidToken();
         }
         boolean needsCompleteListing = step.action().compareTo(Action.STOP_AWAITING) >= 0;
         if (needsCompleteListing
@@ -55,8 +50,7 @@ record ListingHandler(SyncHandler.Context context, LearningHandler learning, Poo
                     "the listing is older than the pool's restore or recovery, so it ends nothing. List the sessions again.");
         }
         if (step.periodMillis() != 0 && !tables.optIn(pool, step.label(), step.bng(), step.periodMillis())) {
-            return Rejections.invalid(
-                    "bng", "is new, and the pool has reached its limit of " + LearningRow.BNGS_MAX + " opted-in BNGs");
+            return tooManyBngs();
         }
         if ((step.action() == Action.PROTECT && !step.entries().isEmpty()) || isAwaited()) {
             tables.noteUse(pool, row -> row.label().equals(step.label()));
@@ -76,10 +70,31 @@ record ListingHandler(SyncHandler.Context context, LearningHandler learning, Poo
         return new Outcome.Compared(token, List.of(), 0);
     }
 
+    static boolean isValid(TableToken token, TableToken current) {
+        return token.epoch() == current.epoch()
+                && token.incarnation() == current.incarnation()
+                && token.seq() <= current.seq()
+                && Math.abs(current.atMillis() - token.atMillis()) <= TOKEN_MILLIS_MAX;
+    }
+
+    static Outcome invalidToken() {
+        return Rejections.invalid(
+                "token",
+                "is over an hour old, belongs to another BNG or pool, or precedes a recovery. List the sessions again.");
+    }
+
+    static Outcome tooManyBngs() {
+        return Rejections.invalid(
+                "bng", "is new, and the pool has reached its limit of " + LearningRow.BNGS_MAX + " opted-in BNGs");
+    }
+
+    static boolean awaits(PoolState pool, String label) {
+        return any(pool.lostWrites().row().bngs(), each -> ListingMark.isCalled(each.bng(), label));
+    }
+
     /** True if this step ends a learning pool's wait for the BNG. If the BNG is opted in, the pool must then wait for two tables. */
     private boolean isAwaited() {
-        return step.action() == Action.STOP_AWAITING
-                && any(pool.lostWrites().row().bngs(), each -> ListingMark.isCalled(each.bng(), step.label()));
+        return step.action() == Action.STOP_AWAITING && awaits(pool, step.label());
     }
 
     private boolean hasReportedSince(long millis) {
@@ -117,8 +132,10 @@ record ListingHandler(SyncHandler.Context context, LearningHandler learning, Poo
     }
 
     private Outcome scan() {
-        RoaringBitmap units = RoaringBitmap.or(
-                pool.holds().suspects(), pool.bngs().marked(), pool.gatewayIds().unitsOf(step.label()));
+        RoaringBitmap units = context.transaction().rules().scansOwnAddressesOnly()
+                ? pool.bngs().doubtfulAt(bng -> ListingMark.isCalled(bng, step.label()))
+                : RoaringBitmap.or(pool.holds().suspects(), pool.bngs().marked());
+        units.or(pool.gatewayIds().unitsOf(step.label()));
         pool.bngs().all().stream()
                 .filter(bng -> ListingMark.isCalled(bng, step.label()))
                 .forEach(bng -> units.or(pool.bngs().unitsOf(bng)));

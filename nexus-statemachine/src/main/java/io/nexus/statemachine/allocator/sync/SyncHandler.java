@@ -18,6 +18,7 @@ import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ListingStep;
 import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.SegmentListingStep;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.command.SyncCommand.PageResult;
 import io.nexus.statemachine.model.AddressPlan;
@@ -96,7 +97,7 @@ public final class SyncHandler {
     /** Ends the waits that tables have settled. Every few seconds, drops abandoned tables, and gives up on the BNGs that are silent beyond {@code silent_bng_max}. */
     public void advance(long previousMillis) {
         if (previousMillis / 1_000 != now / 1_000) {
-            state.pools.values().forEach(transaction.tables()::advance);
+            transaction.tables().advance(state.pools.values());
             state.pools.values().forEach(gained::advance);
         }
         if (previousMillis / BngRow.PRECISION_MILLIS == now / BngRow.PRECISION_MILLIS
@@ -203,8 +204,10 @@ public final class SyncHandler {
             return refusal != null
                     ? refusal
                     : new ListingHandler(context, learning, pool, step)
-                            .apply(token((long) step.instance() << Integer.SIZE
-                                    ^ step.label().hashCode()));
+                            .apply(token(ListingStep.epoch(step.instance(), step.label())));
+        } else if (command instanceof SegmentListingStep step) {
+            return new SegmentListingHandler(state, transaction.tables())
+                    .apply(step, token(ListingStep.epoch(SegmentListingStep.ALL_POOLS, step.label())));
         } else if (command instanceof SyncCommand.Waive waive) {
             PoolState pool = state.pools.get(waive.instance());
             if (pool == null) {

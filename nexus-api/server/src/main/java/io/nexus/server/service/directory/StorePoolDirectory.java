@@ -33,7 +33,6 @@ import io.nexus.statemachine.storage.NodeStore;
 import io.nexus.statemachine.storage.SegmentStore;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +64,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
             RowKeys.LEARNING,
             RowKeys.AWAITED_TABLES,
             RowKeys.OPT_IN,
+            RowKeys.IDLE_OPT_INS,
             RowKeys.SYNC,
             RowKeys.RESERVATION,
             RowKeys.BLOCK_SUMMARY);
@@ -88,7 +88,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     private final Map<Integer, LearningRow> learning = new ConcurrentHashMap<>();
     private final Map<Integer, AwaitedTablesRow> awaitedTables = new ConcurrentHashMap<>();
     /** By pool instance, and then by row key. */
-    private final Map<Integer, Map<byte[], OptInRow>> optedIn = new ConcurrentHashMap<>();
+    private final OptInDirectory optIns = new OptInDirectory();
 
     private final UnplacedDirectory unplaced = new UnplacedDirectory();
 
@@ -271,8 +271,8 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
 
     @Override
     public List<OptInRow> optedIn(int instance) {
-        Map<byte[], OptInRow> rows = optedIn.get(instance);
-        return rows == null ? List.of() : List.copyOf(rows.values());
+        OpenedPool pool = opened.get(instance);
+        return pool == null ? List.of() : optIns.of(pool.pool());
     }
 
     @Override
@@ -360,6 +360,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
                     || kind == RowKeys.LEARNING
                     || kind == RowKeys.AWAITED_TABLES
                     || kind == RowKeys.OPT_IN
+                    || kind == RowKeys.IDLE_OPT_INS
                     || kind == RowKeys.SYNC
                     || kind == RowKeys.BNG
                     || kind == RowKeys.RESERVATION
@@ -451,10 +452,11 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
             awaitingHistory.remove(pool.instance());
             learning.remove(pool.instance());
             awaitedTables.remove(pool.instance());
-            optedIn.remove(pool.instance());
+            optIns.forgetPool(pool.instance());
             bngs.forget(pool.instance());
         }
         unplaced.forget(segment);
+        optIns.forgetSegment(segment);
         reservations.forget(pools.stream().map(PoolEntry::instance).collect(Collectors.toSet()));
         pools.forEach(pool -> reindex(pool.instance()));
     }
@@ -477,9 +479,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
                 case RowKeys.AWAITED_TABLES ->
                     awaitedTables.compute(
                             instance, (same, before) -> value == null ? null : AwaitedTablesRow.decode(value));
-                case RowKeys.OPT_IN ->
-                    optedIn.computeIfAbsent(instance, same -> new ConcurrentSkipListMap<>(Arrays::compareUnsigned))
-                            .compute(key, (same, before) -> value == null ? null : OptInRow.decode(value));
+                case RowKeys.OPT_IN, RowKeys.IDLE_OPT_INS -> optIns.apply(segment, key, value);
                 case RowKeys.SYNC -> unplaced.apply(segment, key, value);
                 case RowKeys.RESERVATION -> reservations.apply(key, value);
                 case RowKeys.BNG -> bngs.apply(key, value);

@@ -318,7 +318,7 @@ public final class PoolService {
         String wanted = space.isEmpty() ? null : RequestValidator.space(space);
         return context.directory().all().stream()
                 .filter(entry -> wanted == null || entry.spec().space().equals(wanted))
-                .map(entry -> view(entry, context))
+                .map(entry -> view(entry, context, false))
                 .toList();
     }
 
@@ -343,7 +343,7 @@ public final class PoolService {
         return poolIds.stream()
                 .map(context.directory()::byId)
                 .filter(Objects::nonNull)
-                .map(entry -> view(entry, context))
+                .map(entry -> view(entry, context, false))
                 .toList();
     }
 
@@ -482,6 +482,11 @@ public final class PoolService {
     }
 
     private PoolView view(PoolEntry entry, CallContext context) {
+        return view(entry, context, true);
+    }
+
+    /** A list of pools omits the opted-in BNGs that have not used a pool, because it would repeat them for every pool. */
+    private PoolView view(PoolEntry entry, CallContext context, boolean showsIdleBngs) {
         PoolUsage usage = context.directory().usage(entry.instance());
         return new PoolView(
                 entry,
@@ -496,7 +501,7 @@ public final class PoolService {
                 LearningStatus.of(entry, context.directory(), context.scope(), clock.millis()),
                 TableWaitStatus.of(entry, context.directory(), context.scope()),
                 KeptAddressStatus.of(entry, context.directory(), context.scope()),
-                ReuseStatus.of(entry, context.directory(), context.scope(), clock.millis()),
+                ReuseStatus.of(entry, context.directory(), context.scope(), clock.millis(), showsIdleBngs),
                 new AddressStatusText(context.directory(), context.scope()).counts(List.of(entry)));
     }
 

@@ -13,6 +13,7 @@ import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.OptInRow;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -46,7 +47,8 @@ final class ReuseStatus {
      * Returns null for a pool without RADIUS sessions and opted-in BNGs. A limited caller may lack the right to list BNGs, so it gets no
      * names.
      */
-    static @Nullable AddressReuse of(PoolEntry pool, PoolDirectory pools, Scope scope, long nowMillis) {
+    static @Nullable AddressReuse of(
+            PoolEntry pool, PoolDirectory pools, Scope scope, long nowMillis, boolean showsIdleBngs) {
         OptInStatus status = OptInStatus.of(pool, pools);
         List<BngRow> radius = pools.bngsIn(pool.instance()).stream()
                 .filter(row -> !row.bng().isOnApi())
@@ -64,7 +66,8 @@ final class ReuseStatus {
                 .setWaiting(status.waiting())
                 .setWaitingSummary(status.waiting() == 0 ? "" : status.describeWaiting(scope.isUnlimited()) + ".");
         status.bngs().stream()
-                .filter(bng -> scope.isUnlimited() || bng.usesPool())
+                .filter(bng -> (showsIdleBngs && scope.isUnlimited()) || bng.usesPool())
+                .sorted(Comparator.comparing(bng -> !bng.usesPool()))
                 .limit(LISTED_MAX)
                 .forEach(bng -> reuse.addBngs(OptedInBng.newBuilder()
                         .setName(scope.isUnlimited() ? bng.label() : "")

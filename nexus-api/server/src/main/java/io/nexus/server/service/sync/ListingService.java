@@ -15,6 +15,7 @@ import io.nexus.server.service.bng.BngStatus;
 import io.nexus.statemachine.command.ListingStep;
 import io.nexus.statemachine.command.ListingStep.Action;
 import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.SegmentListingStep;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Ids;
@@ -31,69 +32,85 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Serves the steps of {@code nexus bng sync}, each as one {@link ListingStep}. The node keeps no state. Thread-safe; never blocks. */
+/** Serves the steps of {@code nexus bng sync}. A step for one pool is one {@link ListingStep}, and {@link SpaceListingService} serves the others. The node keeps no state. Thread-safe; never blocks. */
 public final class ListingService {
     private static final long AGE_SECONDS_MAX = TimeUnit.DAYS.toSeconds(1);
 
     private final CommandRouter router;
     private final SyncService sync;
     private final BngQueryService bngs;
+    private final SpaceListingService spaces;
 
     public ListingService(CommandRouter router, SyncService sync, BngQueryService bngs) {
         this.router = router;
         this.sync = sync;
         this.bngs = bngs;
+        this.spaces = new SpaceListingService(router);
     }
 
     public CompletableFuture<ListingResponse> compare(ListingRequest request, CallContext context) {
-        return serve(request, EnumSet.range(Action.BEGIN, Action.COMPARE), context);
+        return Futures.guarded(() -> {
+            String label = validLabel(request, context);
+            return request.getStep().equals(SegmentListingStep.SURVEY)
+                    ? spaces.survey(request, label, context)
+                    : serve(request, label, EnumSet.range(Action.BEGIN, Action.COMPARE), context);
+        });
     }
 
     public CompletableFuture<ListingResponse> apply(ListingRequest request, CallContext context) {
-        return serve(request, EnumSet.range(Action.PROTECT, Action.OPT_OUT), context);
+        return Futures.guarded(() -> {
+            String label = validLabel(request, context);
+            return request.getStep().equals(SegmentListingStep.COUNT_IDLE)
+                    ? identify(label, Action.COUNT_TABLE, context)
+                            .thenCompose(bng -> spaces.countIdle(request, label, bng, context))
+                    : serve(request, label, EnumSet.range(Action.PROTECT, Action.OPT_OUT), context);
+        });
     }
 
-    private CompletableFuture<ListingResponse> serve(ListingRequest request, Set<Action> allowed, CallContext context) {
-        return Futures.guarded(() -> {
-            sync.requireReady(context);
-            context.scope().requireGateway(SyncService.required("bng", request.getBng()));
-            Parsed<Prefix> address = AddressText.parseAddress(request.getBng());
-            String label = address.isOk() ? address.get().address() : request.getBng();
-            Action action = allowed.stream()
-                    .filter(each -> request.getStep().isEmpty() || each.name().equals(request.getStep()))
-                    .findFirst()
-                    .orElseThrow(() -> Problem.field("step", "The step must be one of %s.", allowed)
-                            .exception());
-            RequestValidator.throwIfInvalid(
-                    "entries",
-                    request.getEntriesCount() > ListingStep.ENTRIES_MAX
-                            ? "The limit is " + ListingStep.ENTRIES_MAX + "."
-                            : null);
-            RequestValidator.throwIfInvalid(
-                    "age_seconds",
-                    Integer.toUnsignedLong(request.getAgeSeconds()) > AGE_SECONDS_MAX ? "The limit is a day." : null);
-            long period = Integer.toUnsignedLong(request.getPeriodSeconds());
-            RequestValidator.throwIfInvalid(
-                    "period_seconds",
-                    period != 0 && (period < ListingStep.PERIOD_SECONDS_MIN || period > ListingStep.PERIOD_SECONDS_MAX)
-                            ? "The period must be between 10 seconds and a day."
-                            : null);
-            return context.resolvePool("pool_id", RequestValidator.pool("pool_id", request.getPoolId()))
-                    .thenCompose(pool -> {
-                        boolean wasOptedIn = context.directory().optedIn(pool.instance()).stream()
-                                .anyMatch(row -> row.isCalled(label));
-                        return identify(label, action, context)
-                                .thenCompose(bng -> router.submit(
-                                        pool.segment(),
-                                        context.ids().next(),
-                                        step(request, action, pool, label, bng, context.scope()),
-                                        context))
-                                .thenApply(
-                                        result -> response(action, pool, (Outcome.Compared) Outcomes.accepted(result))
-                                                .setOptedIn(wasOptedIn)
-                                                .build());
-                    });
-        });
+    /** Checks what all steps have in common, and returns the BNG's name, or its address in the usual notation. */
+    private String validLabel(ListingRequest request, CallContext context) {
+        sync.requireReady(context);
+        context.scope().requireGateway(SyncService.required("bng", request.getBng()));
+        RequestValidator.throwIfInvalid(
+                "entries",
+                request.getEntriesCount() > ListingStep.ENTRIES_MAX
+                        ? "The limit is " + ListingStep.ENTRIES_MAX + "."
+                        : null);
+        RequestValidator.throwIfInvalid(
+                "age_seconds",
+                Integer.toUnsignedLong(request.getAgeSeconds()) > AGE_SECONDS_MAX ? "The limit is a day." : null);
+        long period = Integer.toUnsignedLong(request.getPeriodSeconds());
+        RequestValidator.throwIfInvalid(
+                "period_seconds",
+                (period != 0 || request.getStep().equals(SegmentListingStep.COUNT_IDLE))
+                                && (period < ListingStep.PERIOD_SECONDS_MIN || period > ListingStep.PERIOD_SECONDS_MAX)
+                        ? "The period must be between 10 seconds and a day."
+                        : null);
+        Parsed<Prefix> address = AddressText.parseAddress(request.getBng());
+        return address.isOk() ? address.get().address() : request.getBng();
+    }
+
+    private CompletableFuture<ListingResponse> serve(
+            ListingRequest request, String label, Set<Action> allowed, CallContext context) {
+        Action action = allowed.stream()
+                .filter(each -> request.getStep().isEmpty() || each.name().equals(request.getStep()))
+                .findFirst()
+                .orElseThrow(() -> Problem.field("step", "The step must be one of %s.", allowed)
+                        .exception());
+        return context.resolvePool("pool_id", RequestValidator.pool("pool_id", request.getPoolId()))
+                .thenCompose(pool -> {
+                    boolean wasOptedIn = context.directory().optedIn(pool.instance()).stream()
+                            .anyMatch(row -> row.isCalled(label));
+                    return identify(label, action, context)
+                            .thenCompose(bng -> router.submit(
+                                    pool.segment(),
+                                    context.ids().next(),
+                                    step(request, action, pool, label, bng, context.scope()),
+                                    context))
+                            .thenApply(result -> response(action, pool, (Outcome.Compared) Outcomes.accepted(result))
+                                    .setOptedIn(wasOptedIn)
+                                    .build());
+                });
     }
 
     /** One BNG's listing must not end the sessions of another with the same name. The steps that go to every pool skip the search. */
@@ -119,17 +136,14 @@ public final class ListingService {
 
     private static ListingStep step(
             ListingRequest request, Action action, PoolEntry pool, String label, Bng bng, Scope scope) {
-        TableToken none = new TableToken(0, 0, 0, 0);
         return new ListingStep(
                 action,
                 pool.instance(),
                 label,
                 bng,
                 action == Action.BEGIN || action == Action.OPT_OUT
-                        ? none
-                        : SyncToken.parse("token", request.getToken())
-                                .segments()
-                                .getOrDefault(pool.segment(), none),
+                        ? SpaceListingService.NO_TOKEN
+                        : token(request, pool, label),
                 TimeUnit.SECONDS.toMillis(request.getAgeSeconds()),
                 Integer.toUnsignedLong(request.getCursor()),
                 request.getEntriesList().stream()
@@ -140,6 +154,16 @@ public final class ListingService {
                 action == Action.PROTECT || action == Action.STOP_AWAITING || action == Action.COUNT_TABLE
                         ? TimeUnit.SECONDS.toMillis(request.getPeriodSeconds())
                         : 0);
+    }
+
+    /** The token of a survey is valid in each pool of its segment. */
+    private static TableToken token(ListingRequest request, PoolEntry pool, String label) {
+        TableToken token = SyncToken.parse("token", request.getToken())
+                .segments()
+                .getOrDefault(pool.segment(), SpaceListingService.NO_TOKEN);
+        return token.epoch() == ListingStep.epoch(SegmentListingStep.ALL_POOLS, label)
+                ? token.withEpoch(ListingStep.epoch(pool.instance(), label))
+                : token;
     }
 
     private static Prefix unit(String ip, PoolEntry pool) {
