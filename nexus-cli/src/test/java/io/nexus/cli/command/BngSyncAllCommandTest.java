@@ -102,6 +102,19 @@ final class BngSyncAllCommandTest {
     }
 
     @Test
+    void endText_decidesInsteadOfTheExitCode() throws IOException {
+        assertThat(syncAll(ExitCode.FAILED, """
+                - {name: bng-2, command: [sh, -c, "echo 10.0.0.2; echo '<bng-2>quit'; exit 255"], ends_with: quit}
+                - {name: bng-3, command: [sh, -c, "echo quit; echo 10.0.0.3"], ends_with: quit}
+                - {name: bng-4, command: [sh, -c, "echo No route to host >&2"], ends_with: quit}
+                """))
+                .containsExactlyInAnyOrder(
+                        "bng-2: ok: 1 agreed.",
+                        "bng-3: failed: The command failed: its output does not end with 'quit', and its exit code is 0. Nothing was changed.",
+                        "bng-4: failed: The command failed: its output does not end with 'quit', and its exit code is 0 (No route to host). Nothing was changed.");
+    }
+
+    @Test
     void conflict_hasItsOwnExitCodeUnlessAnotherBngFails() throws IOException {
         String conflict = "- {name: bng-5, command: [echo, \"username,ip\\neve,10.0.0.5\"]}\n";
 

@@ -61,10 +61,20 @@ final class ListingSource {
             description = "Time limit for the command. Default: 5m.")
     long timeoutSeconds = 300;
 
+    @Option(
+            names = "--ends-with",
+            paramLabel = "TEXT",
+            description =
+                    "Text with which the command's whole output ends, such as the echo of `quit`. It decides instead of the exit code.")
+    String endText = "";
+
     /** Checks the options, and returns the age of the listing in seconds, which grows while the tokens are taken. */
     IntSupplier age() throws IOException {
         if (command.isEmpty() == (file == null)) {
             throw usage("Give either a command after `--`, or --file.");
+        }
+        if (file != null && !endText.isEmpty()) {
+            throw usage("--ends-with needs a command, because it replaces the command's exit code.");
         }
         if (file != null && ageSeconds == null) {
             throw usage("--file needs --as-of, because the listing says nothing about later sessions.");
@@ -92,7 +102,7 @@ final class ListingSource {
 
     SessionListing read() throws IOException, InterruptedException {
         try (InputStream bytes = file == null
-                ? new ByteArrayInputStream(new ListingCommand(command, timeoutSeconds).run())
+                ? new ByteArrayInputStream(new ListingCommand(command, timeoutSeconds, endText).run())
                 : file.equals("-") ? System.in : Files.newInputStream(Path.of(file))) {
             return new SessionListing(bytes);
         } catch (InvalidFileException e) {

@@ -2,7 +2,10 @@ package io.nexus.cli.transfer.listing;
 
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.common.TerminalText;
+import io.nexus.cli.transfer.source.LineReader;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
@@ -14,22 +17,28 @@ import java.util.concurrent.TimeoutException;
 public final class ListingCommand {
     private final List<String> command;
     private final long timeoutSeconds;
+    private final String endText;
     private final boolean isUnattended;
 
-    /** Creates a command whose error output goes to that of this process. */
-    public ListingCommand(List<String> command, long timeoutSeconds) {
-        this(command, timeoutSeconds, false);
+    /**
+     * Creates a command whose error output goes to that of this process.
+     *
+     * @param endText the text with which a whole listing ends; empty if the exit code decides
+     */
+    public ListingCommand(List<String> command, long timeoutSeconds, String endText) {
+        this(command, timeoutSeconds, endText, false);
     }
 
     /** Returns a command that may run beside others. Only the end of its error output is shown, as part of a failure's message. */
-    public static ListingCommand unattended(List<String> command, long timeoutSeconds) {
-        return new ListingCommand(command, timeoutSeconds, true);
+    public static ListingCommand unattended(List<String> command, long timeoutSeconds, String endText) {
+        return new ListingCommand(command, timeoutSeconds, endText, true);
     }
 
-    private ListingCommand(List<String> command, long timeoutSeconds, boolean isUnattended) {
+    private ListingCommand(List<String> command, long timeoutSeconds, String endText, boolean isUnattended) {
         this.isUnattended = isUnattended;
         this.command = List.copyOf(command);
         this.timeoutSeconds = timeoutSeconds;
+        this.endText = endText;
     }
 
     /** Returns the program's standard output, or throws a {@link CommandException} if the program fails. */
@@ -50,8 +59,12 @@ public final class ListingCommand {
             if (bytes.length > SessionListing.BYTES_MAX) {
                 throw new IOException("it printed more than 32 MiB");
             }
-            if (process.waitFor() != 0) {
-                throw new IOException("its exit code is " + process.exitValue() + errors.inParentheses());
+            int exitCode = process.waitFor();
+            if (endText.isEmpty() ? exitCode != 0 : !hasEndText(bytes)) {
+                throw new IOException((endText.isEmpty()
+                                ? ""
+                                : "its output does not end with " + TerminalText.quote(endText) + ", and ")
+                        + "its exit code is " + exitCode + errors.inParentheses());
             }
             return bytes;
         });
@@ -72,6 +85,13 @@ public final class ListingCommand {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();
         }
+    }
+
+    /** A prompt or a farewell may follow the text. An address may not, because a terminal can echo all its input before the rows. */
+    private boolean hasEndText(byte[] output) {
+        String text = LineReader.withoutColours(new String(output, StandardCharsets.UTF_8));
+        int start = text.lastIndexOf(endText);
+        return start >= 0 && SessionListing.addressesIn(text.substring(start)).isEmpty();
     }
 
     private static CommandException failed(String how) {

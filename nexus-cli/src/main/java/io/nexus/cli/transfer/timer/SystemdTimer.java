@@ -22,7 +22,7 @@ public final class SystemdTimer {
         List<String> query = List.of("systemctl", "show", "--property=TimersMonotonic", "--", unit);
         try {
             byte[] properties =
-                    ListingCommand.unattended(query, TIMEOUT_SECONDS).run();
+                    ListingCommand.unattended(query, TIMEOUT_SECONDS, "").run();
             return problem(unit, period, new String(properties, StandardCharsets.UTF_8));
         } catch (CommandException e) {
             return Optional.of("The period of " + unit + " is unknown, because `" + String.join(" ", query)

@@ -17,8 +17,15 @@ public record TimerConfig(Duration period, List<Bng> bngs) {
      *
      * @param poolIds the pools that the listing covers; empty for all pools of the address space
      * @param space empty if the pools or the cluster leave no choice
+     * @param endText the text with which a whole listing ends; empty if the command's exit code decides
      */
-    public record Bng(String name, List<String> command, List<String> poolIds, String space, Duration commandTimeout) {
+    public record Bng(
+            String name,
+            List<String> command,
+            List<String> poolIds,
+            String space,
+            Duration commandTimeout,
+            String endText) {
         /** Returns the name with the pools or the address space, which tell several entries of one BNG apart. */
         public String label() {
             String part = poolIds.isEmpty() ? space : String.join(", ", poolIds);

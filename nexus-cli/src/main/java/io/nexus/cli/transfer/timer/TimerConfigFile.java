@@ -36,7 +36,8 @@ public final class TimerConfigFile {
     private static final Duration PERIOD_MIN = Duration.ofSeconds(ListingStep.PERIOD_SECONDS_MIN);
     private static final Duration PERIOD_MAX = Duration.ofSeconds(ListingStep.PERIOD_SECONDS_MAX);
     private static final List<String> FILE_KEYS = List.of("period", "bngs");
-    private static final List<String> BNG_KEYS = List.of("name", "command", "pools", "space", "command_timeout");
+    private static final List<String> BNG_KEYS =
+            List.of("name", "command", "pools", "space", "command_timeout", "ends_with");
     private static final List<String> REQUIRED_KEYS = List.of("period", "bngs", "name", "command");
 
     private final YamlDocument yaml;
@@ -123,7 +124,8 @@ public final class TimerConfigFile {
                         path + ".command_timeout",
                         Duration.ofSeconds(1),
                         TimerConfig.commandTimeoutMax(period),
-                        ", so that the run ends well within the period"));
+                        ", so that the run ends well within the period"),
+                text(fields.get("ends_with"), path + ".ends_with", end -> null));
     }
 
     /** Returns the values of a mapping by their keys, and reports the unknown and the missing keys. */

@@ -110,7 +110,7 @@ public final class TimerRun {
                 new BngSyncRun.Options(bng.name(), bng.poolIds(), bng.space(), true, true, false, (int)
                         config.period().toSeconds());
         ListingCommand command =
-                ListingCommand.unattended(bng.command(), bng.commandTimeout().toSeconds());
+                ListingCommand.unattended(bng.command(), bng.commandTimeout().toSeconds(), bng.endText());
         // Only a run that applies nothing gives warnings.
         return new BngSyncRun(client, options, warning -> {})
                 .run(() -> 0, () -> new SessionListing(new ByteArrayInputStream(command.run())));

@@ -50,7 +50,8 @@ final class TimerConfigFileTest {
                         List.of("ssh", "-p", "022", "true", "null", "1.10"),
                         List.of(),
                         "",
-                        Duration.ofMinutes(10)));
+                        Duration.ofMinutes(10),
+                        ""));
     }
 
     /** A semicolon stands for a line break. */
