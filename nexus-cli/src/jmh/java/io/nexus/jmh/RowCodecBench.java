@@ -36,7 +36,8 @@ public class RowCodecBench {
             Attachment.NONE,
             START_MILLIS,
             3_599_000,
-            LeaseUsage.NONE);
+            LeaseUsage.NONE,
+            false);
     private final byte[] bytes = row.encode();
 
     @Benchmark

@@ -107,7 +107,8 @@ public class StoreBench {
                             new Attachment("bng-" + unit % 8, "line-" + unit),
                             START_MILLIS,
                             0,
-                            LeaseUsage.NONE)
+                            LeaseUsage.NONE,
+                            false)
                     .encode();
             updates.add(new RowUpdate(RowKeys.allocation(1, unit), null, row));
         }

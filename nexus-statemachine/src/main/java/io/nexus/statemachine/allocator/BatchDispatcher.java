@@ -68,6 +68,8 @@ import io.nexus.statemachine.storage.RowUpdate;
 import io.nexus.statemachine.storage.Rows;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -334,10 +336,10 @@ final class BatchDispatcher {
             state.needsBlockPause = recovery.needsBlockPause(pools.values());
             return begun;
         } else if (command instanceof Command.AdoptOrphans adopt) {
-            return learning.addingOldRows(
+            return addingOldRows(
                     () -> new RecoveryHandler(recovery).adopt(adopt, transaction, pools, collisions), instance -> true);
         } else if (command instanceof RestoreCommand restore) {
-            return learning.addingOldRows(
+            return addingOldRows(
                     () -> new RestoreHandler(recovery.restoreProgress(), transaction, reserveHandler, pools)
                             .apply(
                                     restore,
@@ -391,6 +393,16 @@ final class BatchDispatcher {
                 : restarts.end((SessionCommand.EndBngSessions) command, pools.get(instance));
     }
 
+    /** Applies a step of a restore or recovery. A pool's leases count once it is complete, because reservations may follow them. */
+    private Outcome addingOldRows(Supplier<Outcome> step, IntPredicate concerns) {
+        Outcome outcome = learning.addingOldRows(step, concerns);
+        state.poolsWithLosses.stream()
+                .filter(instance -> concerns.test(instance) && recovery.rejectionForPool(instance) == null)
+                .map(pools::get)
+                .forEach(sync.gained()::noteProvisioning);
+        return outcome;
+    }
+
     /** Applies the command, and begins or ends the wait of the requests without a BNG. */
     private Outcome learn(LearningCommand command, @Nullable PoolState pool) {
         Outcome outcome = learning.apply(command, pool);
@@ -399,8 +411,7 @@ final class BatchDispatcher {
         } else if (command instanceof LearningCommand.End) {
             return sync.gained().end(pool) ? Accepted.CHANGED : outcome;
         } else if (accepted.changed()
-                && command instanceof LearningCommand.Begin begin
-                && begin.cause() != LossCause.UNSTATED) {
+                && !(command instanceof LearningCommand.Begin begin && begin.cause() == LossCause.UNSTATED)) {
             sync.gained().awaitOperator(pool);
         }
         return outcome;

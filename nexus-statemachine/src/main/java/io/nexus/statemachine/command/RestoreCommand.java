@@ -57,6 +57,7 @@ public sealed interface RestoreCommand extends Command.Extension {
         private static final int ROW_VERSION_WITH_SESSIONS = 5;
         private static final int ROW_VERSION_WITH_DISPLACED = 7;
         private static final int ROW_VERSION_WITH_CLAIMS = 9;
+        private static final int ROW_VERSION_NAMED = 10;
 
         public RestoreRows {
             rows = List.copyOf(rows);
@@ -66,14 +67,13 @@ public sealed interface RestoreCommand extends Command.Extension {
         @Override
         public int requiredFeatureLevel() {
             int version = 0;
+            boolean hasOptIn = false;
             boolean hasBlock = false;
             boolean hasNoteOrStatic = false;
             for (RowChange row : rows) {
                 byte[] key = row.key();
                 byte[] value = row.value();
-                if (key.length > 0 && key[0] == OPT_IN_KEY_KIND) {
-                    return FeatureLevel.LEVEL_5;
-                }
+                hasOptIn |= key.length > 0 && key[0] == OPT_IN_KEY_KIND;
                 boolean isReservation =
                         key.length > 0 && (key[0] == RESERVATION_KEY_KIND || key[0] == PAST_RESERVATION_KEY_KIND);
                 boolean isStatic =
@@ -84,6 +84,12 @@ public sealed interface RestoreCommand extends Command.Extension {
                 if (isAllocation && value != null && value.length > 0) {
                     version = Math.max(version, value[0]);
                 }
+            }
+            if (version == ROW_VERSION_NAMED) {
+                return FeatureLevel.LEVEL_6;
+            }
+            if (hasOptIn) {
+                return FeatureLevel.LEVEL_5;
             }
             if (version == ROW_VERSION_WITH_CLAIMS) {
                 return FeatureLevel.LEVEL_4;

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * | version | units | count | for each BNG: gateway id, tenant: u64, since, listed |       numbers are vints
- * version 2 appends | has a report wait: bool | [since, RADIUS until, API until] | unconfirmed | has refused: bool |,
- * and needs feature level 6
+ * version 2 appends | has a report wait: bool | [since, RADIUS until, API until] | unconfirmed | has refused: bool |
+ * | is provisioned: bool |, and needs feature level 6
  * A list of ranges is its size, and then the first and last unit of each.
  * </pre>
  *
@@ -24,13 +24,16 @@ import org.jspecify.annotations.Nullable;
  * @param reports null unless the pool has gained the units after lost writes
  * @param unconfirmed the units that the pool chooses for no request without a BNG until an operator resumes it, ascending
  * @param hasRefused whether the pool has refused such a request, which shows that a client is waiting for the operator
+ * @param isProvisioned whether the pool had a lease of its own choice for a client without a BNG when the wait began. That client
+ *     may have got any unconfirmed unit in the lost writes, so the pool chooses them for no BNG either.
  */
 public record AwaitedTablesRow(
         List<UnitRange> units,
         List<Awaited> bngs,
         @Nullable ReportWait reports,
         List<UnitRange> unconfirmed,
-        boolean hasRefused) {
+        boolean hasRefused,
+        boolean isProvisioned) {
     public static final AwaitedTablesRow NONE = new AwaitedTablesRow(List.of(), List.of());
 
     private static final int VERSION = 1;
@@ -63,7 +66,18 @@ public record AwaitedTablesRow(
     }
 
     public AwaitedTablesRow(List<UnitRange> units, List<Awaited> bngs) {
-        this(units, bngs, null, List.of(), false);
+        this(units, bngs, null, List.of(), false, false);
+    }
+
+    /** Returns the row with another wait for BNGs, and the same wait for the operator. */
+    public AwaitedTablesRow awaiting(
+            List<UnitRange> nextUnits, List<Awaited> nextBngs, @Nullable ReportWait nextReports) {
+        return new AwaitedTablesRow(nextUnits, nextBngs, nextReports, unconfirmed, hasRefused, isProvisioned);
+    }
+
+    /** Returns the row with another wait for the operator, and the same wait for BNGs. */
+    public AwaitedTablesRow awaitingOperator(List<UnitRange> nextUnconfirmed, boolean refused, boolean provisioned) {
+        return new AwaitedTablesRow(units, bngs, reports, nextUnconfirmed, refused, provisioned);
     }
 
     /** True if no new session gets the unit. */
@@ -84,7 +98,7 @@ public record AwaitedTablesRow(
                 out.vint(reports.sinceMillis).vint(reports.radiusUntilMillis).vint(reports.apiUntilMillis);
             }
             write(out, unconfirmed);
-            out.bool(hasRefused);
+            out.bool(hasRefused).bool(isProvisioned);
         }
         return out.toByteArray();
     }
@@ -111,8 +125,9 @@ public record AwaitedTablesRow(
         ReportWait reports = isAfterLoss && in.bool() ? new ReportWait(in.vint(), in.vint(), in.vint()) : null;
         List<UnitRange> unconfirmed = isAfterLoss ? readRanges(in) : List.of();
         boolean hasRefused = isAfterLoss && in.bool();
+        boolean isProvisioned = isAfterLoss && in.bool();
         in.end();
-        return new AwaitedTablesRow(units, bngs, reports, unconfirmed, hasRefused);
+        return new AwaitedTablesRow(units, bngs, reports, unconfirmed, hasRefused, isProvisioned);
     }
 
     private static List<UnitRange> readRanges(ByteReader in) {

@@ -25,6 +25,7 @@ public final class LeaseBuilder {
     private long attachedAtMillis;
     private long leaseMillis;
     private LeaseUsage usage = LeaseUsage.NONE;
+    private boolean isNamed;
 
     /** Begins an active lease that starts at this time, and has no device, attachment, sessions or deadline yet. */
     public LeaseBuilder(long id, Identity holder, int generation, long nowMillis) {
@@ -50,6 +51,7 @@ public final class LeaseBuilder {
         attachedAtMillis = row.attachedAtMillis();
         leaseMillis = row.leaseMillis();
         usage = row.usage();
+        isNamed = row.isNamed();
     }
 
     public LeaseBuilder type(AllocType next) {
@@ -124,6 +126,12 @@ public final class LeaseBuilder {
         return this;
     }
 
+    /** Records that the request has named the address. Needs feature level 6. */
+    public LeaseBuilder named() {
+        isNamed = true;
+        return this;
+    }
+
     public AllocationRow build() {
         return new AllocationRow(
                 type,
@@ -140,6 +148,7 @@ public final class LeaseBuilder {
                 attachment,
                 attachedAtMillis,
                 leaseMillis,
-                usage);
+                usage,
+                isNamed);
     }
 }

@@ -71,6 +71,7 @@ public final class AllocationRowBuilder {
                 attachment,
                 allocatedAtMillis,
                 leaseMillis,
-                LeaseUsage.NONE);
+                LeaseUsage.NONE,
+                false);
     }
 }

@@ -69,7 +69,8 @@ class AllocationRowTest {
                 new Attachment("bng-2", ""),
                 NOW + 60_000,
                 given.leaseMillis(),
-                LeaseUsage.NONE);
+                LeaseUsage.NONE,
+                false);
         assertThat(HexFormat.of().formatHex(moved.encode()))
                 .isEqualTo("03850d7375622d303030303030303031021b44113ab705626e672d3200"
                         + "0301c0c4070123456789abcdef80d8c1a28c34e0d40380dddb01e0d403");
@@ -97,7 +98,8 @@ class AllocationRowTest {
                 Attachment.NONE,
                 NOW,
                 3_600_000,
-                LeaseUsage.NONE);
+                LeaseUsage.NONE,
+                false);
         assertThat(HexFormat.of().formatHex(kept.encode()))
                 .isEqualTo("04050d7375622d303030303030303031021b44113ab7"
                         + "0301c0c4070123456789abcdef80d8c1a28c34c0a907a088d80100" + "80dddb01");

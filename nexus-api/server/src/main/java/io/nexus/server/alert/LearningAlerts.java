@@ -41,7 +41,7 @@ final class LearningAlerts {
             TableWait wait = TableWaitStatus.of(pool, directory, context.scope());
             AwaitedTablesRow waiting = directory.awaitedTables(pool.instance());
             if (awaitsOnlyOperator(pool, waiting, directory)) {
-                alerts.add(awaitsOperator(pool.spec().id(), directory.learning(pool.instance())));
+                alerts.add(awaitsOperator(pool.spec().id(), waiting, directory.learning(pool.instance())));
             }
             if (wait != null && nowMillis - wait.getSinceMs() > TABLE_WAIT_MILLIS_MAX) {
                 PoolDirectory.PoolUsage usage = directory.usage(pool.instance());
@@ -57,8 +57,8 @@ final class LearningAlerts {
     }
 
     /**
-     * True if the pool has refused a request that waits for the operator, or will probably do so because it has allocations but no BNG.
-     * A learning pool has its own alert.
+     * True if the pool has refused a request that waits for the operator, or will probably do so because it has allocations but no BNG,
+     * or because its BNGs wait too. A learning pool has its own alert.
      */
     private static boolean awaitsOnlyOperator(PoolEntry pool, AwaitedTablesRow waiting, PoolDirectory directory) {
         LearningRow row = directory.learning(pool.instance());
@@ -71,13 +71,17 @@ final class LearningAlerts {
                 && (row.phase() == LearningRow.Phase.WATCHING || row.phase() == LearningRow.Phase.AVOIDING)
                 && usage != null
                 && (usage.allocated() > 0 || !LearningStatus.evidence(row).isEmpty())
-                && directory.bngsIn(pool.instance()).isEmpty();
+                && (waiting.isProvisioned() || directory.bngsIn(pool.instance()).isEmpty());
     }
 
-    private static Alert awaitsOperator(String id, @Nullable LearningRow row) {
+    private static Alert awaitsOperator(String id, AwaitedTablesRow waiting, @Nullable LearningRow row) {
+        String whom = waiting.isProvisioned() ? " or for new subscribers of BNGs" : "";
         return AlertKind.POOL_LEARNING
-                .alert(Severity.CRITICAL, id, "Pool " + id + " chooses no address for clients without a BNG")
+                .alert(Severity.CRITICAL, id, "Pool " + id + " chooses no address for clients without a BNG" + whom)
                 .setAdvice((row == null ? "" : LearningStatus.evidence(row))
+                        + (waiting.isProvisioned()
+                                ? "A client without a BNG, such as billing, allocates in this pool. "
+                                : "")
                         + "No BNG can tell the pool which addresses the lost writes have allocated. Repeat those"
                         + " allocations with their addresses, and then resume the pool.")
                 .addCommands(TableWaitStatus.resumeCommand(id))
@@ -122,7 +126,7 @@ final class LearningAlerts {
                     + " without it.";
         }
         String outlook = causes.isEmpty()
-                ? " A pool that is not shared resumes by itself once its BNGs have reported. After an early"
+                ? " A pool that only BNGs use resumes by itself once they have reported. After an early"
                         + " `nexus pool resume`, a pool may give out an address that is in use."
                 : causes + " Repair the BNG, or waive it. After a waiver, the pool may give out an address that is in"
                         + " use at that BNG.";
@@ -132,7 +136,12 @@ final class LearningAlerts {
                 .addAllCommands(commands(
                         id, Stream.concat(unreached.stream(), overdue.stream()).toList()))
                 .addAllCommands(
-                        row == null || LearningStatus.evidence(row).isEmpty()
+                        pool == null
+                                        || row == null
+                                        || (LearningStatus.evidence(row).isEmpty()
+                                                && !context.directory()
+                                                        .awaitedTables(pool.instance())
+                                                        .isProvisioned())
                                 ? List.of()
                                 : List.of(TableWaitStatus.resumeCommand(id)))
                 .build();

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /** Checks that the pools resume after the faults, and that every subscriber gets in while there is room. */
-record ApiRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, SpareAddresses spare) {
+record ApiRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, SpareAddresses spare, LostBilling billing) {
     private static final int LEASE_MILLIS = ApiSimulation.LEASE_SECONDS * 1_000;
 
     /** A subscriber dials at least once in this time. */
@@ -26,6 +26,7 @@ record ApiRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, Spar
                         .anyMatch(pool -> cluster.learning(pool).bngs().stream().allMatch(bng -> bng.isDone())),
                 LEASE_MILLIS / 2);
         resumeStalledPools();
+        billing.resume();
 
         // A lease whose release was lost has to expire, and a strict hold and a quarantine may follow.
         runWhile(() -> offline().stream().anyMatch(each -> hasRoom(each.source, loop().now())), 6 * LEASE_MILLIS);
@@ -55,6 +56,7 @@ record ApiRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, Spar
         }
         if (!learning.isEmpty()) {
             topology.observers.forEach(ApiObserver::waitEnded);
+            billing.resume();
             new Repairs(run, cluster).endLearning();
         }
     }

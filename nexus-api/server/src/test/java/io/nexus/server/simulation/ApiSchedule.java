@@ -21,15 +21,17 @@ final class ApiSchedule {
     private final SimulatedCluster cluster;
     private final Outages outages;
     private final ApiTopology topology;
+    private final LostBilling billing;
     private long endMillis;
 
-    ApiSchedule(Run run, SimulatedCluster cluster, Outages outages, ApiTopology topology) {
+    ApiSchedule(Run run, SimulatedCluster cluster, Outages outages, ApiTopology topology, LostBilling billing) {
         this.run = run;
         this.loop = run.loop();
         this.random = run.scheduleRandom();
         this.cluster = cluster;
         this.outages = outages;
         this.topology = topology;
+        this.billing = billing;
     }
 
     /** Returns when all faults are over. */
@@ -54,7 +56,11 @@ final class ApiSchedule {
                             : Set.of(random.oneOf(List.copyOf(cluster.pools())).segment()));
             topology.bngs.forEach(ApiBng::outageEnded);
         }
-        cluster.run(Math.max(LEASE_MILLIS, endMillis - loop.now()));
+        long untilMillis = Math.max(loop.now() + LEASE_MILLIS, endMillis);
+        while (loop.now() < untilMillis) {
+            cluster.run(Math.min(30_000, untilMillis - loop.now()));
+            billing.resumeIfLearned();
+        }
     }
 
     private void planBngFault(ApiBng bng, Supplier<Integer> duration) {
@@ -132,6 +138,7 @@ final class ApiSchedule {
         SegmentImage catalogue = cluster.image(0);
         log("writes will be lost from now on");
         topology.observers.forEach(ApiObserver::backedUp);
+        billing.allocateAfter(backup);
         cluster.run(random.between(1_000, 2 * LEASE_MILLIS));
         topology.observers.forEach(ApiObserver::clusterFailed);
         loseQuorum(SEGMENTS);

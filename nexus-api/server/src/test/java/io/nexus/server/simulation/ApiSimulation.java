@@ -65,8 +65,10 @@ final class ApiSimulation {
                         .address();
             }
 
-            ApiSchedule schedule = new ApiSchedule(run, cluster, outages, topology);
-            ApiRecovery recovery = new ApiRecovery(run, cluster, topology, spare);
+            LostBilling billing = new LostBilling(run, cluster, topology);
+            topology.observers.add(billing);
+            ApiSchedule schedule = new ApiSchedule(run, cluster, outages, topology, billing);
+            ApiRecovery recovery = new ApiRecovery(run, cluster, topology, spare, billing);
             if (fleet.has(ApiBng.Protocol.SYNC)) {
                 SyncRecovery tables = watchSynchronization(run, cluster, topology, progress, safety);
                 schedule.run();

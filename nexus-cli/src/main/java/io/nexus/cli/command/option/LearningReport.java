@@ -53,7 +53,8 @@ public final class LearningReport {
             server.print("Nexus knows no BNG to wait for in " + Plurals.count(serving, "pool")
                     + ". Such a pool starts to learn when RADIUS or a BNG that synchronizes uses it."
                     + " A client without a BNG, such as billing, must name each address: repeat its lost allocations, and then run"
-                    + " `nexus pool resume POOL --accept-risk`.");
+                    + " `nexus pool resume POOL --accept-risk`. Where billing has let the pool choose addresses, the new"
+                    + " subscribers of BNGs wait for that command too.");
         }
     }
 }

@@ -28,6 +28,7 @@ import io.nexus.statemachine.model.Stage;
 import io.nexus.statemachine.model.StaticOrigin;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.LeaseBuilder;
 import io.nexus.statemachine.rows.RecentRow;
 import io.nexus.statemachine.rows.UnitRow;
 import org.jspecify.annotations.Nullable;
@@ -267,6 +268,9 @@ public final class AllocateHandler {
             row = row.withUsage(
                     row.usage().withImportState(LeaseUsage.ImportState.UNUSED), row.incarnation(), row.seq());
         }
+        if (namesAddress(request)) {
+            row = new LeaseBuilder(row).named().build();
+        }
         if (makesClaim) {
             row = transaction.claims().synchronize(LeaseClaims.claimed(row, transaction.clockMillis()));
         }
@@ -277,6 +281,15 @@ public final class AllocateHandler {
         return Accepted.of(
                 true,
                 transaction.allocate(pool, selected.unit(), row, advancesCursor).allocation());
+    }
+
+    /** True if the lease has to record that its address was named, because it would look like the pool's choice for billing. */
+    private boolean namesAddress(Request request) {
+        return request.requested != null
+                && !isForReports
+                && !suspectSelector.isForLogin()
+                && (request.attachment.gateway().isEmpty() || request.lease.type() == AllocType.PERMANENT)
+                && transaction.rules().vouchesAfterLostWrites();
     }
 
     /** Returns the outcome that the command would have as a new request, without changing anything. */

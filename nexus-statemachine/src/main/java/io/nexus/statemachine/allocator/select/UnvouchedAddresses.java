@@ -4,13 +4,16 @@ import io.nexus.statemachine.allocator.index.UnitBitmap;
 import io.nexus.statemachine.allocator.select.AddressSelector.Request;
 import io.nexus.statemachine.allocator.select.AddressSelector.Selected;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
+import io.nexus.statemachine.allocator.state.LostWrites;
 import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.allocator.state.Rejections;
+import io.nexus.statemachine.allocator.state.UnitState;
 import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.Prospect;
 import io.nexus.statemachine.model.UnitRange;
 import io.nexus.statemachine.rows.AwaitedTablesRow;
+import io.nexus.statemachine.rows.Suspicion;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +26,7 @@ record UnvouchedAddresses(BatchTransaction transaction, SuspectSelector suspects
     /** Returns the ranges in which the pool chooses no address for this request. */
     List<UnitRange> closedTo(PoolState pool, Request request) {
         AwaitedTablesRow row = pool.awaitedTables();
-        if (row.unconfirmed().isEmpty() || isFromBng(pool, request)) {
+        if (row.unconfirmed().isEmpty() || (isFromBng(pool, request) && !row.isProvisioned())) {
             return row.units();
         }
         List<UnitRange> both = new ArrayList<>(row.units());
@@ -50,9 +53,20 @@ record UnvouchedAddresses(BatchTransaction transaction, SuspectSelector suspects
         if (row.covers(unit)) {
             return isReturn || (isRepeated && row.bngs().isEmpty()) ? null : refusal(pool, unit);
         }
-        boolean isSafeReturn = isReturn
-                && !pool.lostWrites().isUnverified(transaction.unit(pool, unit).currentRow());
-        return isRepeated || isSafeReturn || selected.prospect() == Prospect.RESERVED ? null : refusal(pool, unit);
+        boolean isStatic = selected.prospect() == Prospect.RESERVED
+                || (suspects.isForLogin() && request.requestedUnit() != UnitBitmap.NONE);
+        return isRepeated || isStatic || (isReturn && wasUsedSinceLoss(transaction.unit(pool, unit)))
+                ? null
+                : refusal(pool, unit);
+    }
+
+    /** True if the subscriber that returns to the unit has had it since the loss, so that no lost write has given it to another. */
+    private static boolean wasUsedSinceLoss(UnitState unit) {
+        LostWrites lost = unit.pool().lostWrites();
+        Suspicion suspicion = unit.suspicion();
+        return !lost.isUnverified(unit.currentRow())
+                || (suspicion != null && !lost.isUnverified(suspicion.lease()))
+                || (unit.currentRow() == null && unit.pool().waits().contains(unit.unit()));
     }
 
     /** Names the wait of a unit that is closed to the request. */

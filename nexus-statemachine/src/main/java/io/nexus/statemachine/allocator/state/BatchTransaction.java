@@ -387,6 +387,7 @@ public final class BatchTransaction implements AutoCloseable {
         }
         guard.touchWithheld(unitState.pool(), unitState.former());
         unitState.pool().gatewayIds().changed(unitState.unit(), unitState.currentRow(), row);
+        unitState.pool().provisioned().changed(unitState.unit(), row);
         unitState.pool().widePrefixes().changed(unitState.unit(), unitState.currentRow(), row);
         if (unitState.pool().bngs().changed(unitState.unit(), unitState.currentRow(), row)) {
             guard.touchBngs(unitState.pool(), unitState.currentRow());

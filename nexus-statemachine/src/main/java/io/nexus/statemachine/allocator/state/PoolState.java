@@ -55,6 +55,7 @@ public final class PoolState {
     private final RoaringBitmap reserved = new RoaringBitmap();
     private final GatewayIdIndex gatewayIds = new GatewayIdIndex();
     private final BngIndex bngs = new BngIndex();
+    private final ProvisionedIndex provisioned = new ProvisionedIndex();
     private final BngTable bngTable = new BngTable();
     private final WidePrefixIndex widePrefixes = new WidePrefixIndex(holds::stopSkipping);
     private final BlockTable blocks = new BlockTable();
@@ -187,6 +188,15 @@ public final class PoolState {
 
     public BngIndex bngs() {
         return bngs;
+    }
+
+    ProvisionedIndex provisioned() {
+        return provisioned;
+    }
+
+    /** True if the pool has a lease whose address it has chosen for a client without a BNG. */
+    public boolean hasProvisionedLease() {
+        return provisioned.hasAny(this);
     }
 
     public BngTable bngTable() {
@@ -454,6 +464,7 @@ public final class PoolState {
         allocatedUnits.add((int) unit);
         allocated++;
         gatewayIds.changed(unit, null, row);
+        provisioned.changed(unit, row);
         bngs.changed(unit, null, row);
         bngs.claims().changed(unit, null, row);
         widePrefixes.changed(unit, null, row);

@@ -349,7 +349,10 @@ public final class Rejections {
         return Rejected.because(
                 Reason.SEGMENT_RECOVERING,
                 "Free addresses of pool %s " + LearningCommand.UNVOUCHED_REFUSAL
-                        + ", so a request without a gateway id must name its address. Repeat the lost allocations, and"
+                        + (pool.awaitedTables().isProvisioned()
+                                ? " to a client without a BNG, such as billing, so the pool chooses none for anybody."
+                                : ", so a request without a gateway id must name its address.")
+                        + " Repeat the lost allocations, and"
                         + " then run `nexus pool resume %s --accept-risk`.",
                 id,
                 id);

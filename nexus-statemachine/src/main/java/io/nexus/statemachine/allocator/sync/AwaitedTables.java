@@ -60,10 +60,7 @@ record AwaitedTables(RowOverlay rows, long nowMillis) {
         List<UnitRange> units = new ArrayList<>(gained);
         units.addAll(pool.awaitedTables().units());
         AwaitedTablesRow row = pool.awaitedTables();
-        set(
-                pool,
-                new AwaitedTablesRow(
-                        AddressPlan.merged(units), bngs, row.reports(), row.unconfirmed(), row.hasRefused()));
+        set(pool, row.awaiting(AddressPlan.merged(units), bngs, row.reports()));
     }
 
     private static List<UnitRange> unitsAmong(List<UnitRange> gained, PoolState pool, List<Prefix> prefixes) {
@@ -117,7 +114,7 @@ record AwaitedTables(RowOverlay rows, long nowMillis) {
             return false;
         }
         List<Awaited> rest = filter(row.bngs(), isMeant.negate());
-        set(pool, new AwaitedTablesRow(row.units(), rest, row.reports(), row.unconfirmed(), row.hasRefused()));
+        set(pool, row.awaiting(row.units(), rest, row.reports()));
         return true;
     }
 

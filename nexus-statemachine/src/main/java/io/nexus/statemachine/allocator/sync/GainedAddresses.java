@@ -18,6 +18,7 @@ import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.SyncRow;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +67,9 @@ public final class GainedAddresses {
                         row.bngs(),
                         new ReportWait(now, 0, 0),
                         union(row.unconfirmed(), gained),
-                        row.hasRefused()));
+                        row.hasRefused(),
+                        row.isProvisioned()));
+        noteProvisioning(pool);
         for (Bng bng : pool.bngs().all()) {
             if (bng.isOnApi()) {
                 onCall(pool, bng, pool.bngs().claims().synchronizes(bng.name()));
@@ -84,7 +87,19 @@ public final class GainedAddresses {
     public void awaitOperator(PoolState pool) {
         AwaitedTablesRow row = pool.awaitedTables();
         List<UnitRange> everything = List.of(new UnitRange(0, pool.plan().unitCount() - 1));
-        awaited.set(pool, new AwaitedTablesRow(row.units(), row.bngs(), row.reports(), everything, row.hasRefused()));
+        awaited.set(pool, row.awaitingOperator(everything, row.hasRefused(), row.isProvisioned()));
+        noteProvisioning(pool);
+    }
+
+    /**
+     * Closes the unconfirmed addresses to the BNGs too if the pool's leases show that it chooses addresses for a client without a BNG.
+     * The row records that, because the client may release those leases while it repeats its lost requests.
+     */
+    public void noteProvisioning(PoolState pool) {
+        AwaitedTablesRow row = pool.awaitedTables();
+        if (!row.unconfirmed().isEmpty() && !row.isProvisioned() && pool.hasProvisionedLease()) {
+            awaited.set(pool, row.awaitingOperator(row.unconfirmed(), row.hasRefused(), true));
+        }
     }
 
     /** Records the first refusal of a request that waits for the operator, so that every node can raise an alert. */
@@ -94,7 +109,7 @@ public final class GainedAddresses {
         }
         AwaitedTablesRow row = pool.awaitedTables();
         if (!row.unconfirmed().isEmpty() && !row.hasRefused() && refusal.equals(Rejections.awaitsOperator(pool))) {
-            awaited.set(pool, new AwaitedTablesRow(row.units(), row.bngs(), row.reports(), row.unconfirmed(), true));
+            awaited.set(pool, row.awaitingOperator(row.unconfirmed(), true, row.isProvisioned()));
         }
     }
 
@@ -146,14 +161,31 @@ public final class GainedAddresses {
     }
 
     /** Ends the wait for the BNGs once they have all reported. */
-    void advance(PoolState pool) {
+    void advance(PoolState pool, long previousMillis) {
         endIfSealed(pool);
+        addOutage(pool, previousMillis);
         ReportWait wait = pool.awaitedTables().reports();
         if (wait != null
                 && isUsedByBng(pool, wait)
                 && haveRadiusBngsReported(pool, wait)
                 && haveApiBngsReported(pool, wait)) {
             set(pool, null);
+        }
+    }
+
+    /** No BNG can report while the segment is down, so an outage prolongs each wait that it has interrupted. */
+    private void addOutage(PoolState pool, long previousMillis) {
+        ReportWait wait = pool.awaitedTables().reports();
+        if (wait != null && Objects.requireNonNull(transaction.guard().row()).outageEndedMillis() == now) {
+            long radius = wait.radiusUntilMillis();
+            long api = wait.apiUntilMillis();
+            // Lost leases on the API expire during an outage too, so their BNGs only need time to call again.
+            set(
+                    pool,
+                    new ReportWait(
+                            wait.sinceMillis(),
+                            radius > previousMillis ? radius + now - previousMillis : radius,
+                            api > previousMillis ? Math.max(api, now + SyncCommand.OUTAGE_MILLIS) : api));
         }
     }
 
@@ -178,11 +210,14 @@ public final class GainedAddresses {
             return true; // its tables decide
         }
         BngRow row = pool.bngTable().get(bng);
-        if (row == null || !pool.bngs().hasReports(bng)) { // it has only logins
-            return wait.radiusUntilMillis() <= now;
-        }
         long interval =
                 pool.bngs().longestIntervalMillis(bng, transaction.rules().assumedIntervalMillisMax());
+        if (row == null || !pool.bngs().hasReports(bng)) {
+            // It has only logins. Its sessions need time to report even if no packet has begun the pool's wait yet.
+            return wait.radiusUntilMillis() == 0
+                    ? wait.sinceMillis() + SessionLiveness.evidenceMillis(interval) <= now
+                    : wait.radiusUntilMillis() <= now;
+        }
         return row.heard().lengthAfter(wait.sinceMillis()) >= 2 * interval;
     }
 
@@ -207,6 +242,6 @@ public final class GainedAddresses {
 
     private void set(PoolState pool, @Nullable ReportWait wait) {
         AwaitedTablesRow row = pool.awaitedTables();
-        awaited.set(pool, new AwaitedTablesRow(row.units(), row.bngs(), wait, row.unconfirmed(), row.hasRefused()));
+        awaited.set(pool, row.awaiting(row.units(), row.bngs(), wait));
     }
 }

@@ -98,7 +98,7 @@ public final class SyncHandler {
     public void advance(long previousMillis) {
         if (previousMillis / 1_000 != now / 1_000) {
             transaction.tables().advance(state.pools.values());
-            state.pools.values().forEach(gained::advance);
+            state.pools.values().forEach(pool -> gained.advance(pool, previousMillis));
         }
         if (previousMillis / BngRow.PRECISION_MILLIS == now / BngRow.PRECISION_MILLIS
                 || !transaction.rules().tracksClaims()) {

@@ -83,7 +83,14 @@ public final class LearningStatus {
                     + ") may be outdated. Restate it with `nexus pool share --old`, and run `nexus pool resume`"
                     + (hasLearned ? "." : " after the wait.");
         }
-        if (row.isFull()) {
+        if (pools.awaitedTables(pool.instance()).isProvisioned()) {
+            summary = (row.phase() == Phase.LEARNING ? summary + " Even then, the" : "The")
+                    + " pool chooses no address for new subscribers, because a client without a BNG, such as billing,"
+                    + " allocates in it, and no BNG reports that client's lost allocations. Repeat them with their"
+                    + " addresses, and run `"
+                    + TableWaitStatus.resumeCommand(pool.spec().id()) + "`"
+                    + (row.phase() == Phase.LEARNING ? " once the BNGs have reported." : ".");
+        } else if (row.isFull()) {
             summary += " It does not resume by itself, because it can follow only " + LearningRow.FOLLOWED_MAX
                     + " BNGs. Run `nexus pool resume` once all its BNGs have reported.";
         } else if (row.phase() != Phase.LEARNING

@@ -106,6 +106,102 @@ class GainedAddressesTest extends RadiusHttpTestBase {
         assertThat(http.get("/api/v1/alerts").body()).doesNotContain("POOL_LEARNING");
     }
 
+    /** Billing's customer may be online, so that a BNG uses the lease, or have an address that is configured by hand. */
+    @ParameterizedTest
+    @CsvSource({"permanent, nobody", "permanent, radius", "permanent, api", "session, nobody"})
+    void poolThatBillingShares_givesNoNewcomerAnAddress_untilTheOperatorResumesIt(String type, String usedBy) {
+        String ttl = type.equals("session") ? ",\"ttl\":86400" : "";
+        allocate("p", ",\"alloc_type\":\"" + type + "\"" + ttl);
+        RadiusLine running = user("p").up();
+        if (usedBy.equals("radius")) {
+            running = line("api1", 99).query("pool_id=p").up();
+        } else if (usedBy.equals("api")) {
+            http.post("/api/v1/allocations", "{\"pool_id\":\"p\",\"subscriber_id\":\"api1\",\"gateway_id\":\"bng-9\"}");
+        }
+        repair("p", "learn");
+        assertThat(http.get("/api/v1/alerts").body()).contains("such as billing", "nexus pool resume p --accept-risk");
+        assertThat(http.send("DELETE", "/api/v1/allocations/api1", null).status())
+                .isLessThan(300);
+        RadiusLine reporting = usedBy.equals("radius") ? user("p").with(ADDRESS, "10.1.0.6") : running;
+        pass(8, 60, reporting);
+
+        assertThat(http.get("/api/v1/pools/p").body()).contains("AVOIDING");
+        assertThat(http.get("/api/v1/alerts").body()).contains("or for new subscribers of BNGs");
+        assertThat(user("p").access().body()).contains(WAITS, "such as billing", "nexus pool resume p --accept-risk");
+        assertThat(allocate("p", ",\"gateway_id\":\"bng-9\"").text("reason")).isEqualTo(WAITS);
+        assertThat(allocate("p", ",\"ip\":\"10.1.0.5\"").status()).isEqualTo(201);
+
+        repair("p", "resume");
+        assertThat(fill("p")).isNotEmpty().doesNotContain("10.1.0.5");
+    }
+
+    @Test
+    void poolThatBillingShares_servesReturningSubscribersAndStaticAddresses() {
+        allocate("p", ",\"alloc_type\":\"permanent\"");
+        RadiusLine running = user("p").up();
+        String address = running.ip();
+        repair("p", "learn");
+        pass(4, 60, running);
+        running.report("Stop");
+
+        assertThat(user("p").access().text("reason")).isEqualTo(WAITS);
+        assertThat(line("user2", 2).query("pool_id=p").up().ip()).isEqualTo(address);
+        assertThat(line("api1", 99).query("pool_id=p").up().ip()).isEqualTo("10.1.0.2");
+    }
+
+    @Test
+    void poolWithNamedAddresses_resumesByItself_evenOnceBngsUseThem() {
+        repair("p", "learn"); // raises the segment to feature level 6
+        repair("p", "complete");
+        allocate("p", ",\"ip\":\"10.1.0.2\",\"alloc_type\":\"permanent\"");
+        allocate("p", ",\"ip\":\"10.1.0.3\",\"alloc_type\":\"permanent\"");
+        RadiusLine running = line("api1", 99).query("pool_id=p").up();
+        repair("p", "learn");
+        pass(4, 60, running);
+
+        assertThat(fill("p")).hasSize(3);
+    }
+
+    @Test
+    void addressesThatBillingsPoolGains_waitForTheOperator() {
+        allocate("p", ",\"alloc_type\":\"permanent\"");
+        RadiusLine running = user("p").up();
+        distrustCluster();
+        change("\"cidr\":\"10.1.0.0/28\"");
+        pass(5, 60, running);
+
+        assertThat(fill("p")).containsExactly("10.1.0.4", "10.1.0.5", "10.1.0.6");
+        repair("p", "resume");
+        assertThat(fill("p")).hasSize(8);
+    }
+
+    @Test
+    void grownPool_waitsForABngWithOnlyLogins_althoughNoPacketHasComeSince() {
+        user("p").access();
+        allocate("p", ",\"gateway_id\":\"bng-9\",\"ttl\":10");
+        change("\"ttl\":10");
+        distrustCluster();
+        change("\"cidr\":\"10.1.0.0/28\"");
+        for (int step = 0; step < 6; step++) {
+            http.cluster.passSeconds(10);
+            assertThat(allocate("p", ",\"gateway_id\":\"bng-9\",\"ip\":\"10.1.0.9\"")
+                            .text("reason"))
+                    .isEqualTo(WAITS);
+        }
+    }
+
+    @Test
+    void createdPool_doesNotCountAnOutageAsTimeToReport() {
+        distrustCluster();
+        http.pool("flats", "10.2.0.0/29", "\"ttl\":180");
+        assertThat(user("flats").access().text("reason")).isEqualTo(WAITS);
+        http.cluster.clockMillis.addAndGet(3_600_000);
+
+        assertThat(fill("flats")).isEmpty();
+        pass(4, 60, user("flats").with(ADDRESS, "10.2.0.2"));
+        assertThat(fill("flats")).hasSize(4).doesNotContain("10.2.0.2");
+    }
+
     /** The node first asks whether an address is reserved for that exact spelling. */
     @Test
     void loginWithAnUpperCaseRealm_doesNotWaitForTheOperator_inAPoolWithoutSessions() {
@@ -149,7 +245,10 @@ class GainedAddressesTest extends RadiusHttpTestBase {
                 reportedPool.equals("p") ? elsewhere : user("flats").with(ADDRESS, "10.2.0.2");
         assertThat(user("flats").access().text("reason")).isEqualTo(WAITS);
 
-        pass(5, 60, running);
+        for (int minute = 0; minute < 5; minute++) { // the router keeps dialling, so the segment has no outage
+            pass(1, 60, running);
+            user("flats").access();
+        }
 
         assertThat(user("flats").access().status()).isEqualTo(200);
     }
@@ -223,7 +322,7 @@ class GainedAddressesTest extends RadiusHttpTestBase {
         distrustCluster();
         http.pool("flats", "10.2.0.0/29", "\"ttl\":180");
 
-        for (int seconds : new int[] {0, 170}) {
+        for (int seconds : new int[] {0, 50, 60, 60}) {
             http.cluster.passSeconds(seconds);
             assertThat(allocate("flats", ",\"gateway_id\":\"bng-9\"").text("reason"))
                     .isEqualTo(WAITS);
