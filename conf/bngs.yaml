@@ -24,3 +24,5 @@ bngs:
     space: default
     # The time limit for the command. The default is also the maximum: half the period, and at most 10m.
     command_timeout: 1m
+    # If the exit code is unreliable, as when a router disconnects after `quit`, name the text with which a whole table ends.
+    # ends_with: quit

@@ -248,26 +248,65 @@ final class BngSyncCommandTest {
     }
 
     @Test
-    void damagedListing_isRefusedWithItsLine_andStillProtects() throws Exception {
+    void damagedRow_keepsItsSession_andAnErrorRefusesTheListing() throws Exception {
         nexus.ok("pool create pd --cidr 2001:db8::/48 --prefix-length 56 --ttl 3600");
         for (int number = 98; number <= 100; number++) {
             connect(number, number == 98);
         }
         String rows = "eve     10.0.0.50\nuser98  10.0.0.98\nuser99  10.0.0.99\n";
 
-        assertThat(sync(ExitCode.REFUSED, COMPLETE, "echo", rows + "user100 10.0.0.10"))
-                .contains("Line 4 of the listing has a wrapped");
+        assertThat(sync(ExitCode.OK, COMPLETE, "echo", rows + "user100 10.0.0.10"))
+                .contains("1 doubtful");
         assertThat(sync(ExitCode.REFUSED, COMPLETE, "echo", rows + "action timed out"))
-                .contains("Line 4 of the listing looks like an error");
+                .contains("Line 4 of the listing is no part of a table");
         assertThat(sync(
                         ExitCode.VIOLATED,
                         "bng-1",
                         "echo",
                         "user98  vlan 101  up\nuser98  10.0.0.98 up\nuser99  10.0.0.99 up\nuser100 10.0.0.100 u"))
                 .as("the holder of an unlisted prefix has a row without an address")
-                .doesNotContain("wrapped");
+                .doesNotContain("doubtful");
         nexus.ok("lookup user100");
         assertThat(nexus.ok("explain 10.0.0.50")).contains("in the session listing of bng-1");
+    }
+
+    @Test
+    void unfinishedAddress_keepsWhatItCouldMean_andTheRestOfTheTableCounts() throws Exception {
+        for (int number : List.of(2, 3, 200, 201)) {
+            connect(number, false);
+        }
+        report("Start", "ann", "10.0.0.202", "");
+        report("Stop", "ann", "10.0.0.202", "");
+
+        assertThat(sync(ExitCode.OK, COMPLETE, "echo", "10.0.0.2 up\n10.0.0.20> up"))
+                .contains("1 agreed, 1 only_nexus, 11 doubtful.");
+        nexus.ok("lookup user200");
+        assertThat(nexus.ok("explain 10.0.0.202")).contains("in the session listing of bng-1");
+        nexus.ok("pool create wide --cidr 10.1.0.0/16");
+        assertThat(sync(ExitCode.REFUSED, COMPLETE, "echo", "10.0.0.2 up\n10.1... up"))
+                .contains("Line 2 of the listing shows too little of its address");
+    }
+
+    @Test
+    void rowsWithoutAnAddress_areRefusedOnlyIfTheirSessionsReportOne() throws Exception {
+        String rows = "username,ip\nuser2,10.0.0.2\n";
+        for (int number = 2; number <= 6; number++) {
+            connect(number, false);
+        }
+
+        assertThat(sync(ExitCode.OK, COMPLETE, "echo", rows + "user3,\nuser4,10.0.0.4\nuser5,10.0.0.5\nuser6,10.0.0.6"))
+                .contains("4 agreed, 1 doubtful.");
+        assertThat(sync(ExitCode.REFUSED, COMPLETE, "echo", rows + "user3,\nuser4,\nuser5,\nuser6,"))
+                .contains("lacks 4 sessions that reported on time");
+    }
+
+    @Test
+    void outputThatIsNoTable_failsEvenWithForce() throws Exception {
+        connect(2, false);
+
+        assertThat(sync(ExitCode.FAILED, COMPLETE + " --force", "echo", "% Not authorized"))
+                .contains("no session table: '% Not authorized'");
+        nexus.ok("lookup user2");
     }
 
     @Test

@@ -70,9 +70,7 @@ public final class BngSyncRun {
         Set<String> used = Set.copyOf(survey.getUsedPoolIdsList());
         return client.inTurn(() -> {
             List<PoolListing> visited = pools.stream()
-                    .filter(pool -> named.contains(pool.id())
-                            || used.contains(pool.id())
-                            || !listing.unitsOf(pool).isEmpty())
+                    .filter(pool -> named.contains(pool.id()) || used.contains(pool.id()) || listing.concerns(pool))
                     .map(pool -> new PoolListing(client, pool, request.build()))
                     .toList();
             Set<String> selected =

@@ -1,116 +1,284 @@
 package io.nexus.cli.transfer.listing;
 
-import io.nexus.statemachine.model.Family;
+import io.nexus.cli.transfer.validation.KnownPool;
+import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.Prefix;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.StringTokenizer;
+import java.util.function.Predicate;
 
 /**
- * Finds the rows of a listing that have lost their address, because a terminal has wrapped or cut them, or a table has shortened a
- * value. It needs no knowledge of the format: a terminal damages only the longest lines, and a table marks what it shortens.
+ * Finds the rows of a listing whose address is unfinished, because a terminal has wrapped or cut them, or a table has shortened a
+ * value, and works out which addresses they could mean. It needs no knowledge of the format or of the mark that a table uses.
  */
 final class DamagedRows {
-    private static final String ADDRESS_START =
-            "(?<![\\w.])(\\d{1,3}(?:\\.\\d{1,3}){1,3}|\\p{XDigit}{4}(?::\\p{XDigit}{0,4}){1,7})";
-    private static final Pattern SHORTENED = Pattern.compile(ADDRESS_START + "\\.?(?:\\.\\.\\.|\u2026|[~+](?!\\S))");
-    private static final Pattern AT_MARGIN =
-            Pattern.compile("(?<![\\w.])(\\d{1,3}\\.[\\d.]*+|\\p{XDigit}{4}:[\\p{XDigit}:]*+)$");
-    private static final Pattern BETWEEN_NAMES = Pattern.compile("[\\s|,;=\"<>]++");
+    /** These characters may follow a whole address. Any other punctuation marks a shortened one. */
+    private static final String DELIMITERS = ",;|\"')]}</:\\%=(";
 
-    /** What may be the beginning of an address, in the order of the lines. */
-    private final List<Fragment> fragments = new ArrayList<>();
+    /** A longer line, such as one of JSON, has many sessions, so a user name in it says nothing about an address. */
+    private static final int ROW_CHARS_MAX = 2_048;
 
-    /** The first line number of each word on the longest lines that have no address. */
-    private final Map<String, Integer> linesByWord = new HashMap<>();
+    private final List<String> lines;
+    private final List<AddressFragment> unfinished = new ArrayList<>();
 
-    /** @param mayBeWhole the fragment is a valid address too, as 10.0.0.10 is after a cut of 10.0.0.100 */
-    private record Fragment(String text, int line, boolean mayBeWhole) {}
+    /** The valid addresses at the right margin that may be cut all the same, as 10.0.0.10 is after a cut of 10.0.0.100. */
+    private final List<AddressFragment> atMargin = new ArrayList<>();
 
+    /** The lines without their chosen text and their marked addresses. */
+    private final List<String> cleaned = new ArrayList<>();
+
+    private final Map<String, List<AddressRange>> ranges = new HashMap<>();
+
+    /**
+     * What the damaged rows could mean.
+     *
+     * @param cut the missing addresses of which the listing may show the beginning
+     * @param unshown the missing addresses whose holder has a row without any address
+     * @param open the fragments that may be any address that begins with them
+     */
+    record Meanings(Set<String> cut, Set<String> unshown, Collection<AddressFragment> open) {}
+
+    /** @param lines the listing as it was printed; {@link #clean} must then get each of them in turn */
     DamagedRows(List<String> lines) {
-        List<List<Prefix>> addresses =
-                lines.stream().map(SessionListing::addressesIn).toList();
-        int margin = IntStream.range(0, lines.size())
-                .filter(index -> !addresses.get(index).isEmpty())
-                .map(index -> lines.get(index).length())
-                .max()
-                .orElse(Integer.MAX_VALUE);
-        for (int index = 0; index < lines.size(); index++) {
-            String line = lines.get(index).toLowerCase(Locale.ROOT);
-            int number = index + 1;
-            SHORTENED
-                    .matcher(line)
-                    .results()
-                    .forEach(match -> fragments.add(new Fragment(match.group(1), number, false)));
-            if (line.length() >= margin) {
-                addFragmentAtMargin(line, number, addresses.get(index));
+        this.lines = lines;
+    }
+
+    /** Takes the next line, without its chosen text, and returns it with blanks in place of each address that has a mark. */
+    String clean(char[] text) {
+        int start = 0;
+        while (start < text.length) {
+            int end = endOfAddress(text, start);
+            if (end > start) {
+                findMarked(text, start, end);
             }
-            // A line that was cut just after a blank may have lost that blank.
-            if (line.length() >= margin - 1 && addresses.get(index).isEmpty()) {
-                BETWEEN_NAMES.splitAsStream(line).forEach(word -> linesByWord.putIfAbsent(withoutRealm(word), number));
-            }
+            start = Math.max(end, start + 1);
+        }
+        String line = new String(text);
+        cleaned.add(line);
+        return line;
+    }
+
+    /** Returns the end of what looks like the beginning of an address at this index, or else the index. */
+    private static int endOfAddress(char[] text, int start) {
+        if (!isHexDigit(text[start]) || (start > 0 && isInWord(text[start - 1]))) {
+            return start;
+        }
+        int end = start;
+        while (end < text.length && isHexDigit(text[end])) {
+            end++;
+        }
+        boolean isIpv6 = end - start == 4 && end < text.length && text[end] == ':';
+        end = start;
+        while (end < text.length
+                && (isIpv6
+                        ? isHexDigit(text[end]) || text[end] == ':'
+                        : isDigit(text[end]) || (text[end] == '.' && end > start && text[end - 1] != '.'))) {
+            end++;
+        }
+        return end;
+    }
+
+    /** An address after {@code @} or {@code <} is part of a prompt or a name, which may end with {@code >}. */
+    private static boolean isInWord(char c) {
+        return Character.isLetterOrDigit(c) || "./@<_".indexOf(c) >= 0;
+    }
+
+    private static boolean isDigit(char c) {
+        return c >= '0' && c <= '9';
+    }
+
+    private static boolean isHexDigit(char c) {
+        return isDigit(c) || ((c | 0x20) >= 'a' && (c | 0x20) <= 'f');
+    }
+
+    private void findMarked(char[] text, int start, int end) {
+        int markEnd = end;
+        while (markEnd < text.length
+                && !Character.isWhitespace(text[markEnd])
+                && !Character.isLetterOrDigit(text[markEnd])
+                && DELIMITERS.indexOf(text[markEnd]) < 0) {
+            markEnd++;
+        }
+        if (markEnd == end || (markEnd < text.length && Character.isLetterOrDigit(text[markEnd]))) {
+            return;
+        }
+        // The first dot of an ellipsis does not end a number.
+        int last = text[end - 1] == '.' && text[end] == '.' ? end - 1 : end;
+        String fragment = new String(text, start, last - start).toLowerCase(Locale.ROOT);
+        if ((last < end || parts(fragment) > 1) && mayContinue(fragment)) {
+            unfinished.add(new AddressFragment(fragment, cleaned.size()));
+            Arrays.fill(text, start, markEnd, ' ');
         }
     }
 
-    /** A row that has another address of the same family is readable, and ends with something else, such as its gateway. */
-    private void addFragmentAtMargin(String line, int number, List<Prefix> addresses) {
-        Matcher end = AT_MARGIN.matcher(line);
-        if (end.find()) {
-            Family family = end.group(1).contains(":") ? Family.IPV6 : Family.IPV4;
-            int whole = SessionListing.addressesIn(end.group(1)).size();
-            if (addresses.stream().filter(address -> address.family() == family).count() == whole) {
-                fragments.add(new Fragment(end.group(1), number, whole > 0));
-            }
+    private static int parts(String fragment) {
+        int parts = 1;
+        for (int i = 0; i < fragment.length(); i++) {
+            parts += fragment.charAt(i) == '.' || fragment.charAt(i) == ':' ? 1 : 0;
         }
+        return parts;
+    }
+
+    /** No digit can follow an IPv4 address whose last number is 0 or over 25. */
+    private static boolean mayContinue(String fragment) {
+        if (fragment.contains(":") || parts(fragment) < 4) {
+            return true;
+        }
+        String last = fragment.substring(fragment.lastIndexOf('.') + 1);
+        return parts(fragment) == 4
+                && (last.isEmpty() || (last.length() <= 2 && last.charAt(0) != '0' && Integer.parseInt(last) <= 25));
     }
 
     /**
-     * Returns the numbers of the damaged lines, in ascending order.
+     * Finds the unfinished addresses that have no mark. A row that has another address of the same family is readable, and its
+     * fragment is something else, such as a version or a gateway.
      *
-     * @param missing the holder of each address that Nexus has for the BNG, and that the listing lacks
-     * @param listed the addresses of the pools that the listing has
-     * @param expected those among them of which Nexus knew
+     * @param ipv4 the number of IPv4 addresses in each line
+     * @param ipv6 the number of IPv6 addresses in each line
      */
-    List<Integer> find(NavigableMap<String, String> missing, NavigableSet<String> listed, Set<String> expected) {
-        Set<Integer> damaged = new TreeSet<>();
-        Map<String, Long> counts =
-                fragments.stream().collect(Collectors.groupingBy(Fragment::text, Collectors.counting()));
-        for (Fragment fragment : fragments) {
-            boolean isExplained = fragment.mayBeWhole
-                    && expected.contains(fragment.text)
-                    && counts.getOrDefault(fragment.text, 0L) == 1;
-            if ((!isExplained && begins(fragment, missing.navigableKeySet()))
-                    || (!fragment.mayBeWhole && begins(fragment, listed))) {
-                damaged.add(fragment.line);
+    void findUnmarked(int[] ipv4, int[] ipv6) {
+        int margin = 0;
+        for (int index = 0; index < cleaned.size(); index++) {
+            margin = Math.max(
+                    margin, ipv4[index] + ipv6[index] > 0 ? lines.get(index).length() : 0);
+        }
+        for (int index = 0; index < cleaned.size(); index++) {
+            String line = cleaned.get(index);
+            boolean isLongest = line.length() >= margin;
+            if (ipv4[index] > 0 && !isLongest && !line.contains("::")) {
+                continue;
+            }
+            char[] text = line.toCharArray();
+            int start = 0;
+            while (start < text.length) {
+                int end = endOfAddress(text, start);
+                if (end > start
+                        && (end == text.length || Character.isWhitespace(text[end]) || ",;|".indexOf(text[end]) >= 0)) {
+                    String word = line.substring(start, end).toLowerCase(Locale.ROOT);
+                    judge(word, index, word.contains(":") ? ipv6[index] : ipv4[index], isLongest && end == text.length);
+                }
+                start = Math.max(end, start + 1);
             }
         }
-        missing.values().stream()
-                .filter(holder -> !holder.isEmpty())
-                .map(holder -> linesByWord.get(withoutRealm(holder.toLowerCase(Locale.ROOT))))
-                .filter(Objects::nonNull)
-                .forEach(damaged::add);
-        return List.copyOf(damaged);
+    }
+
+    private void judge(String word, int index, int addressesInLine, boolean isAtMargin) {
+        if (addressesInLine == 1 && isAtMargin && mayContinue(word) && isAddress(word)) {
+            atMargin.add(new AddressFragment(word, index));
+        } else if (addressesInLine == 0) {
+            String rest = isAtMargin && index + 1 < cleaned.size()
+                    ? cleaned.get(index + 1).split(" ", 2)[0]
+                    : "";
+            // A rest without a dot may be the number of the next row.
+            if (rest.contains(".") && isAddress(word + rest)) {
+                unfinished.add(new AddressFragment(word + rest, index));
+            } else if (parts(word) > (isAtMargin ? 1 : 2)) {
+                unfinished.add(new AddressFragment(word, index));
+            }
+        }
+    }
+
+    private static boolean isAddress(String word) {
+        List<Prefix> found = SessionListing.addressesIn(word);
+        return found.size() == 1
+                && (word.contains(":") || found.get(0).address().equals(word));
+    }
+
+    /** Returns whether an unfinished address may be one of the pool. */
+    boolean mayBelongTo(KnownPool pool) {
+        return unfinished.stream()
+                .anyMatch(fragment -> !unitsOf(fragment, pool, 1).isEmpty());
+    }
+
+    /** Returns addresses or prefixes of the pool that begin with the fragment. It returns all of them if there are fewer than {@code max}. */
+    Set<Prefix> unitsOf(AddressFragment fragment, KnownPool pool, int max) {
+        return AddressFragment.unitsOf(ranges.computeIfAbsent(fragment.text(), text -> fragment.ranges()), pool, max);
+    }
+
+    /**
+     * Works out what the damaged rows could mean. A row that has the holder's name and the beginning of a missing address means that
+     * address alone.
+     *
+     * @param missing the holder of each address that Nexus has for the BNG, and that the listing lacks; empty if the name is no clue
+     * @param isAgreed tells whether Nexus has a listed address for this BNG too
+     */
+    Meanings interpret(NavigableMap<String, String> missing, Predicate<String> isAgreed) {
+        Set<String> cut = new HashSet<>();
+        Set<String> unshown = new HashSet<>();
+        Map<Integer, List<String>> named = namedAddresses(missing);
+        Map<String, AddressFragment> open = new LinkedHashMap<>();
+        for (AddressFragment fragment : unfinished) {
+            boolean isNamed = false;
+            for (String ip : named.getOrDefault(fragment.line(), List.of())) {
+                isNamed = isNamed || (ip.startsWith(fragment.text()) && cut.add(ip));
+            }
+            if (!isNamed) {
+                open.putIfAbsent(fragment.text(), fragment);
+            }
+        }
+        named.forEach((index, ips) -> {
+            List<Prefix> shown = SessionListing.addressesIn(cleaned.get(index));
+            for (String ip : ips) {
+                if (shown.stream().anyMatch(address -> ip.startsWith(address.address()))) {
+                    cut.add(ip);
+                } else if (shown.isEmpty()) {
+                    unshown.add(ip);
+                }
+            }
+        });
+        Set<String> seen = new HashSet<>();
+        for (AddressFragment fragment : atMargin) {
+            if (!seen.add(fragment.text()) && !fragment.text().contains(":")) {
+                open.putIfAbsent(fragment.text(), fragment);
+            } else if (!isAgreed.test(fragment.text())) {
+                cut.addAll(beginningWith(fragment.text(), missing));
+            }
+        }
+        open.keySet().forEach(text -> cut.addAll(beginningWith(text, missing)));
+        unshown.removeAll(cut);
+        return new Meanings(cut, unshown, open.values());
+    }
+
+    private static Set<String> beginningWith(String text, NavigableMap<String, String> addresses) {
+        return addresses.subMap(text, text + Character.MAX_VALUE).keySet();
+    }
+
+    /** Returns the missing addresses by the index of each line that names their holder. */
+    private Map<Integer, List<String>> namedAddresses(Map<String, String> missing) {
+        Map<String, List<String>> byHolder = new HashMap<>();
+        missing.forEach((ip, holder) -> byHolder.computeIfAbsent(plainName(holder), name -> new ArrayList<>())
+                .add(ip));
+        byHolder.remove("");
+        Map<Integer, List<String>> named = new HashMap<>();
+        for (int index = 0; !byHolder.isEmpty() && index < lines.size(); index++) {
+            String line = lines.get(index);
+            if (line.length() > ROW_CHARS_MAX || ChosenText.isComment(line)) {
+                continue;
+            }
+            StringTokenizer words = new StringTokenizer(line, " \t|,;=\"<>");
+            while (words.hasMoreTokens()) {
+                List<String> ips = byHolder.get(plainName(words.nextToken()));
+                if (ips != null) {
+                    named.computeIfAbsent(index, first -> new ArrayList<>()).addAll(ips);
+                }
+            }
+        }
+        return named;
     }
 
     /** A BNG and its AAA server may differ in whether a user name has a realm. */
-    private static String withoutRealm(String name) {
+    private static String plainName(String name) {
         int at = name.indexOf('@');
-        return at > 0 ? name.substring(0, at) : name;
-    }
-
-    private static boolean begins(Fragment fragment, NavigableSet<String> addresses) {
-        String next = addresses.higher(fragment.text);
-        return next != null && next.startsWith(fragment.text);
+        return (at > 0 ? name.substring(0, at) : name).toLowerCase(Locale.ROOT);
     }
 }

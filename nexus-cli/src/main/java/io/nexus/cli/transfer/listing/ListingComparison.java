@@ -3,13 +3,17 @@ package io.nexus.cli.transfer.listing;
 import io.nexus.api.v1.ListingEntry;
 import io.nexus.api.v1.ListingFinding;
 import io.nexus.cli.common.Plurals;
+import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.transfer.listing.ListingRow.Result;
 import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.command.ListingStep.Action;
 import io.nexus.statemachine.command.ListingStep.Verdict;
 import io.nexus.statemachine.model.Family;
+import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.RadiusAttribute;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,10 +22,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -34,6 +36,9 @@ final class ListingComparison {
     private static final int MISSING_TOLERATED = 3;
 
     private static final int MISSING_PERCENT_MAX = 2;
+
+    /** A listing is refused if its unfinished addresses could be more than this many, because withholding them would empty the pools. */
+    private static final int POSSIBLE_MAX = 1_024;
 
     private final List<PoolListing> pools;
     private final Set<String> selected;
@@ -55,6 +60,9 @@ final class ListingComparison {
 
     /** The listed addresses whose sessions report on time. A recent address does not count, because a mark makes it so. */
     private long listedActive;
+
+    /** The sessions that report their address, but have a row without any. */
+    private long unshownReporting;
 
     private boolean isEmpty;
 
@@ -81,11 +89,13 @@ final class ListingComparison {
     }
 
     public void compare(SessionListing listing) {
-        doubtsOfText.addAll(listing.doubts());
         Map<PoolListing, List<ListingFinding>> missing = new HashMap<>();
         pools.forEach(pool -> missing.put(pool, compare(pool, listing)));
         isEmpty = kinds.isEmpty();
-        findDamagedRows(listing, missing);
+        if (isEmpty) {
+            listing.requireTable();
+        }
+        DamagedRows.Meanings meanings = interpretDamagedRows(listing, missing);
         rows.keySet().removeIf(pool -> !selected.contains(pool.pool.id()));
         rows.forEach((pool, ofPool) -> {
             if (!coversAllSelected
@@ -96,44 +106,88 @@ final class ListingComparison {
                 omitted.add(pool);
             }
         });
-        rows.forEach((pool, ofPool) -> missing.getOrDefault(pool, List.of())
-                .forEach(finding ->
-                        ofPool.add(new ListingRow(pool.pool.id(), judgeMissing(pool, finding), "", finding, false))));
+        rows.forEach((pool, ofPool) -> missing.getOrDefault(pool, List.of()).forEach(finding -> {
+            Result result = judgeMissing(pool, finding);
+            boolean isUnshown =
+                    result == Result.ONLY_NEXUS && meanings.unshown().contains(finding.getIp());
+            boolean isDoubtful = isUnshown || meanings.cut().contains(finding.getIp());
+            unshownReporting += isUnshown && isReporting(finding) ? 1 : 0;
+            ofPool.add(new ListingRow(pool.pool.id(), isDoubtful ? Result.DOUBTFUL : result, "", finding, false));
+        }));
+        doubtsOfText.addAll(listing.doubts(rows().stream()
+                .filter(row -> row.result() == Result.DOUBTFUL
+                        || (row.result() == Result.UNUSED && !row.finding().getReported()))
+                .filter(row -> !is(row.finding(), Verdict.OVERDUE))
+                .count()));
+        keepPossibleAddresses(listing.damagedRows(), meanings.open());
     }
 
-    /** A row may lack its address for a good reason: the session is new, or the listing has the holder's other address or other kinds. */
-    private void findDamagedRows(SessionListing listing, Map<PoolListing, List<ListingFinding>> missing) {
-        Set<String> listedHolders = rows().stream()
-                .filter(row -> row.result() == Result.AGREED)
-                .map(row -> row.finding().getSubscriberId())
-                .collect(Collectors.toSet());
+    /** A holder's name says nothing about a missing address if the listing has another address of that holder and kind. */
+    private DamagedRows.Meanings interpretDamagedRows(
+            SessionListing listing, Map<PoolListing, List<ListingFinding>> missing) {
+        Set<String> agreed = new HashSet<>();
+        Map<RadiusAttribute, Set<String>> listedHolders = new EnumMap<>(RadiusAttribute.class);
+        if (missing.values().stream().anyMatch(findings -> !findings.isEmpty())) {
+            rows.forEach((pool, ofPool) -> ofPool.stream()
+                    .filter(row -> row.result() == Result.AGREED || row.result() == Result.REPLACED)
+                    .forEach(row -> {
+                        agreed.add(row.finding().getIp());
+                        listedHolders
+                                .computeIfAbsent(pool.kind(), kind -> new HashSet<>())
+                                .add(row.finding().getSubscriberId());
+                    }));
+        }
         NavigableMap<String, String> holders = new TreeMap<>();
-        missing.forEach((pool, findings) -> findings.stream()
-                .filter(finding -> (isEmpty || kinds.contains(pool.kind())) && !is(finding, Verdict.RECENT))
-                .forEach(finding -> holders.put(
-                        finding.getIp(),
-                        listedHolders.contains(finding.getSubscriberId()) ? "" : finding.getSubscriberId())));
-        NavigableSet<String> shown = new TreeSet<>();
-        Set<String> expected = new HashSet<>();
-        for (ListingRow row : rows()) {
-            shown.add(row.finding().getIp());
-            if (row.result() != Result.ONLY_BNG && row.result() != Result.CONFLICT) {
-                expected.add(row.finding().getIp());
+        missing.forEach((pool, findings) -> findings.forEach(finding -> holders.put(
+                finding.getIp(),
+                listedHolders.getOrDefault(pool.kind(), Set.of()).contains(finding.getSubscriberId())
+                        ? ""
+                        : finding.getSubscriberId())));
+        return listing.damagedRows().interpret(holders, agreed::contains);
+    }
+
+    /**
+     * Adds the other addresses that unfinished ones could be, because a false Stop or a restore may have ended the lease of such a
+     * row. An address that is leased at another BNG is protected already.
+     */
+    private void keepPossibleAddresses(DamagedRows damaged, Collection<AddressFragment> fragments) {
+        Map<PoolListing, Set<String>> possible = new HashMap<>();
+        int count = 0;
+        for (AddressFragment fragment : fragments) {
+            for (PoolListing pool : rows.keySet()) {
+                for (Prefix unit : damaged.unitsOf(fragment, pool.pool, POSSIBLE_MAX + 1)) {
+                    count += possible.computeIfAbsent(pool, first -> new LinkedHashSet<>())
+                                    .add(text(unit))
+                            ? 1
+                            : 0;
+                }
+            }
+            if (count > POSSIBLE_MAX) {
+                doubtsOfText.add("Line " + (fragment.line() + 1) + " of the listing shows too little of its address: "
+                        + TerminalText.quote(fragment.text()) + ". Widen the BNG's terminal, or select fewer columns.");
+                return;
             }
         }
-        List<Integer> lines = listing.damagedRows().find(holders, shown, expected);
-        if (!lines.isEmpty()) {
-            doubtsOfText.add("Line " + lines.get(0) + " of the listing has a wrapped, shortened or cut address"
-                    + (lines.size() > 1 ? " (" + lines.size() + " lines do)" : "")
-                    + ". Widen the BNG's terminal, or select fewer columns.");
-        }
+        rows.forEach((pool, ofPool) -> {
+            Set<String> ips = possible.get(pool);
+            if (ips != null) {
+                ofPool.forEach(row -> ips.remove(row.finding().getIp()));
+                pool.send(Action.COMPARE, ips.stream().map(ip -> entry(ip, "")).toList()).stream()
+                        .filter(finding -> !is(finding, Verdict.CONFLICT))
+                        .forEach(finding ->
+                                ofPool.add(new ListingRow(pool.pool.id(), Result.DOUBTFUL, "", finding, false)));
+            }
+        });
+    }
+
+    private static String text(Prefix unit) {
+        return unit.isAddress() ? unit.address() : unit.toString();
     }
 
     /** Judges the pool's listed addresses, and returns the missing ones. */
     private List<ListingFinding> compare(PoolListing pool, SessionListing listing) {
         Map<String, List<String>> names = new LinkedHashMap<>();
-        listing.unitsOf(pool.pool)
-                .forEach((unit, users) -> names.put(unit.isAddress() ? unit.address() : unit.toString(), users));
+        listing.unitsOf(pool.pool).forEach((unit, users) -> names.put(text(unit), users));
         Map<String, ListingEntry> entries = new LinkedHashMap<>();
         names.forEach((ip, users) -> entries.put(ip, entry(ip, users.isEmpty() ? "" : users.get(0))));
         List<ListingRow> ofPool = new ArrayList<>();
@@ -204,7 +258,12 @@ final class ListingComparison {
                 .anyMatch(row -> is(row.finding(), Verdict.ON_TIME) || is(row.finding(), Verdict.REPORTED_SINCE));
     }
 
-    /** A running session may take its prefix at any time, and few listings show its routes. */
+    /** A session whose accounting has never contained its address may not have negotiated it, so a listing need not show it. */
+    private static boolean isReporting(ListingFinding finding) {
+        return finding.getReported() && (is(finding, Verdict.ON_TIME) || is(finding, Verdict.REPORTED_SINCE));
+    }
+
+    /** A running session may take its address or prefix at any time, and few listings show its routes. */
     private Result judgeMissing(PoolListing pool, ListingFinding finding) {
         if (!covers(pool)) {
             return Result.NOT_COVERED;
@@ -217,7 +276,9 @@ final class ListingComparison {
                 .anyMatch(kind -> covers(kind)
                         ? uses.contains(new Use(line, kind, true))
                         : mayBeUnused && uses.contains(new Use(line, kind, false)));
-        if ((line.key != 0 && mayBeOnline) || listedSessions.contains(new Session(line, finding.getSessionId()))) {
+        if ((is(finding, Verdict.ON_TIME) && !isReporting(finding))
+                || (line.key != 0 && mayBeOnline)
+                || listedSessions.contains(new Session(line, finding.getSessionId()))) {
             return Result.UNUSED;
         }
         return is(finding, Verdict.RECENT) ? Result.RECENT : Result.ONLY_NEXUS;
@@ -240,13 +301,17 @@ final class ListingComparison {
         long since = missing.stream()
                 .filter(finding -> is(finding, Verdict.REPORTED_SINCE))
                 .count();
-        long onTime =
-                missing.stream().filter(finding -> is(finding, Verdict.ON_TIME)).count();
+        long onTime = unshownReporting
+                + missing.stream()
+                        .filter(finding -> is(finding, Verdict.ON_TIME))
+                        .count();
         long shown = rows.keySet().stream()
                 .mapToLong(pool -> listed.getOrDefault(pool, List.of()).size())
                 .sum();
         List<String> doubts = new ArrayList<>();
-        if (isEmpty && (!isEmptyTable() || lacksReportingSession(rows()))) {
+        if (isEmpty
+                && (!isEmptyTable()
+                        || rows().stream().map(ListingRow::finding).anyMatch(ListingComparison::isReporting))) {
             doubts.add("The listing has no address of the pools.");
         }
         // After a restore or a crash, silent leases could have an opted-in BNG's tables refused for good. Its second
@@ -302,13 +367,19 @@ final class ListingComparison {
     }
 
     /**
-     * Sends the agreeing addresses too, because a lease can end if its next reports are lost.
+     * Sends the agreeing addresses too, because a lease can end if its next reports are lost, and the doubtful ones, so that their waits begin again.
      *
      * @param mayOptIn the listing is accepted as complete. A BNG whose command never gives such a listing would only stall its pools
      */
     public void protect(boolean mayOptIn) {
         rows.forEach((pool, ofPool) -> {
             pool.send(Action.PROTECT, listed.getOrDefault(pool, List.of()), mayOptIn ? periodSeconds : 0);
+            pool.send(
+                    Action.PROTECT,
+                    ofPool.stream()
+                            .filter(row -> row.result() == Result.DOUBTFUL)
+                            .map(ListingRow::entry)
+                            .toList());
             ofPool.replaceAll(
                     row -> row.with(row.result(), row.result() == Result.ONLY_BNG || row.result() == Result.CONFLICT));
         });

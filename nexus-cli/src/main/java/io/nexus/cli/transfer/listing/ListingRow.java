@@ -20,7 +20,8 @@ public record ListingRow(String poolId, Result result, String listedName, Listin
         PROTECTED,
         RECENT,
         UNUSED,
-        NOT_COVERED;
+        NOT_COVERED,
+        DOUBTFUL;
 
         public boolean isDifference() {
             return this == ONLY_BNG || this == ONLY_NEXUS || this == CONFLICT || this == REPLACED;

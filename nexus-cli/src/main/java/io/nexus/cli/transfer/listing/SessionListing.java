@@ -1,10 +1,11 @@
 package io.nexus.cli.transfer.listing;
 
+import io.nexus.cli.common.CommandException;
+import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.transfer.reader.ImportFormat;
 import io.nexus.cli.transfer.source.AddressScanner;
 import io.nexus.cli.transfer.source.InvalidFileException;
-import io.nexus.cli.transfer.source.LineReader;
 import io.nexus.cli.transfer.source.NetworkFact;
 import io.nexus.cli.transfer.source.ReadOptions;
 import io.nexus.cli.transfer.source.RowPosition;
@@ -32,7 +33,6 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -47,15 +47,6 @@ public final class SessionListing {
 
     private static final int USERS_MAX = 4;
 
-    private static final Pattern CONTROL = Pattern.compile("\\e\\[[0-?]*+[ -/]*+[@-~]|[\\x00\\x08\\xa0]");
-    private static final Pattern INVISIBLE = Pattern.compile("\\p{Cf}");
-    private static final Pattern PAGER = Pattern.compile(
-            "(?i)<?-{2,4} ?\\(?more(?: \\d++%)?\\)? ?-{2,4}>?|Press any key to continue \\(Q to quit\\)|Press Q to quit[^\\r\\n.]{0,120}\\.|-- \\[Q quit[^]\\r\\n]{0,80}]");
-
-    /** The total of Junos, "Total subscribers", does not match, because it includes VLANs without an address. */
-    private static final Pattern TOTAL = Pattern.compile(
-            "(?im)^\\h*+(?:total (?:users|sessions)|number of (?:active )?(?:subscribers|sessions))\\h*+:\\h*+(\\d{1,9})\\b");
-
     /** A total may include this many sessions that have no address yet. */
     private static final int UNADDRESSED_PERCENT_MAX = 2;
 
@@ -64,12 +55,6 @@ public final class SessionListing {
 
     /** More octets than a MAC address has. */
     private static final Pattern CLIENT_ID = Pattern.compile("\\p{XDigit}{1,2}(?::\\p{XDigit}{1,2}){6}.*");
-
-    /** A BNG may print such a line in place of further rows, and still end the command normally. Comments do not count. */
-    private static final Pattern ERROR = Pattern.compile(
-            "(?i)^\\h*+(?![#;])(?:(?:\\W{1,4}|\\w++: )?(?:error|failure|interrupted|aborted)(?![\\w-])(?!\\h{2})"
-                    + "|.*?\\b(?:timed out|try again|failed to|permission denied|not enough permissions|syntax error|invalid input"
-                    + "|(?:bad|unknown|unrecognized|incomplete) command)\\b|\\{.*?\"error\"\\h*+:)");
 
     private static final Pattern JSON_ARRAY = Pattern.compile("\\s*+\\[\\s*+\\{");
 
@@ -81,54 +66,44 @@ public final class SessionListing {
 
     private final Map<Prefix, List<String>> names = new HashMap<>();
     private final DamagedRows damagedRows;
-    private final List<String> doubts = new ArrayList<>();
+    private final ListingText text;
+    private final TableOutline outline;
+
+    /** The index of the last line that has an address, or -1. */
+    private int lastRow = -1;
 
     /** Reads a listing in any encoding that an import detects. */
     public SessionListing(InputStream bytes) throws IOException {
-        String text = LineReader.withoutColours(decode(bytes));
-        text = CONTROL.matcher(text).replaceAll(" ");
-        String[] pages = PAGER.split(text, -1);
-        text = String.join(" ", pages);
-        List<String> lines = CallerAddresses.blank(lines(INVISIBLE.matcher(text).replaceAll("")));
-        new AddressScanner((address, length, line) -> lengths.merge(address, length, Math::min))
-                .scan(String.join("\n", lines));
-        damagedRows =
-                new DamagedRows(lines.stream().map(SessionListing::visiblePart).toList());
-        findDoubts(text, pages, lines);
+        text = ListingText.read(bytes);
+        List<String> lines = text.lines();
+        damagedRows = new DamagedRows(lines);
+        ChosenText chosen = new ChosenText();
+        List<String> cleaned = new ArrayList<>(lines.size());
+        for (String line : lines) {
+            char[] characters = line.toCharArray();
+            chosen.blank(line, characters);
+            cleaned.add(damagedRows.clean(characters));
+        }
+        int[] ipv4 = new int[lines.size()];
+        int[] ipv6 = new int[lines.size()];
+        boolean[] isRow = new boolean[lines.size()];
+        new AddressScanner((address, length, line) -> {
+                    lengths.merge(address, length, Math::min);
+                    lastRow = (int) line - 1;
+                    isRow[lastRow] = true;
+                    int[] counts = address.family() == Family.IPV4 ? ipv4 : ipv6;
+                    counts[lastRow]++;
+                })
+                .scan(String.join("\n", cleaned));
+        damagedRows.findUnmarked(ipv4, ipv6);
+        outline = new TableOutline(cleaned, isRow);
         try (SourceFile file = SourceFile.of(
-                new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)), StandardCharsets.UTF_8)) {
+                new ByteArrayInputStream(String.join("\n", lines).getBytes(StandardCharsets.UTF_8)),
+                StandardCharsets.UTF_8)) {
             ImportFormat.detect(file.head()).newReader().read(file, ReadOptions.DEFAULTS, new NameCollector());
         } catch (InvalidFileException e) {
             names.clear(); // the text has no known format
         }
-    }
-
-    private static String decode(InputStream in) throws IOException {
-        byte[] bytes = in.readNBytes(BYTES_MAX + 1);
-        StringBuilder text = new StringBuilder();
-        try (SourceFile file = SourceFile.of(new ByteArrayInputStream(bytes), null)) {
-            char[] buffer = new char[8_192];
-            for (int count = 0;
-                    count >= 0 && text.length() <= BYTES_MAX;
-                    count = file.text().read(buffer)) {
-                text.append(buffer, 0, count);
-            }
-        } catch (InvalidFileException e) { // an import refuses XML, and takes a pager's backspaces for binary data
-            text = new StringBuilder(new String(bytes, StandardCharsets.UTF_8));
-        }
-        if (Math.max(bytes.length, text.length()) > BYTES_MAX) {
-            throw new InvalidFileException("The listing exceeds 32 MiB. Select fewer columns.");
-        }
-        return text.toString();
-    }
-
-    private static List<String> lines(String text) {
-        return List.of(text.split(text.contains("\n") ? "\r*\n" : "\r", -1));
-    }
-
-    /** A pager erases its prompt by returning to the start of the line. */
-    private static String visiblePart(String line) {
-        return line.substring(line.lastIndexOf('\r') + 1);
     }
 
     static List<Prefix> addressesIn(String text) {
@@ -137,32 +112,52 @@ public final class SessionListing {
         return found;
     }
 
-    private void findDoubts(String text, String[] pages, List<String> lines) {
-        long sessions = Math.max(mostFrequentKindCount(), rowsWithMacAddress(lines));
-        long total = TOTAL.matcher(text)
-                .results()
-                .mapToLong(match -> Long.parseLong(match.group(1)))
-                .max()
-                .orElse(0);
-        String lastPage = pages[pages.length - 1];
-        boolean endsWithItsTotal = total == sessions && TOTAL.matcher(lastPage).find();
-        if (pages.length > 1 && !endsWithItsTotal && addressesIn(lastPage).isEmpty()) {
+    /**
+     * Returns the signs in the text itself that it is cut short, as sentences.
+     *
+     * @param unaddressed how many sessions are known to have a row without a readable address
+     */
+    List<String> doubts(long unaddressed) {
+        List<String> lines = text.lines();
+        List<String> doubts = new ArrayList<>();
+        long total = outline.total();
+        long addressed = total == 0 ? 0 : mostFrequentKindCount() + unaddressed;
+        long sessions = addressed >= total ? addressed : Math.max(addressed, rowsWithMacAddress(lines));
+        boolean endsWithItsTotal = total == sessions && outline.totalLine() >= text.lastPage();
+        List<String> printed = lines.stream().filter(line -> !line.isBlank()).toList();
+        if (text.lastPage() > lastRow && !endsWithItsTotal) {
             doubts.add("The listing ends at the prompt of a pager.");
-        } else if (JSON_ARRAY.matcher(text).lookingAt() && !text.stripTrailing().endsWith("]")) {
+        } else if (JSON_ARRAY
+                        .matcher(String.join("", printed.subList(0, Math.min(2, printed.size()))))
+                        .lookingAt()
+                && !printed.get(printed.size() - 1).stripTrailing().endsWith("]")) {
             doubts.add("The listing ends in the middle of a JSON array.");
-        } else if (endsMidLine(text)) {
+        } else if (isUnfinished(lines.get(lines.size() - 1).strip())) {
             doubts.add(
                     "The listing ends in the middle of a line. If that line is complete, add a line break after it.");
         }
         if (total - sessions > total * UNADDRESSED_PERCENT_MAX / 100) {
             doubts.add("The listing states a total of " + total + ", but shows only " + sessions + ".");
         }
-        IntStream.range(0, lines.size())
-                .filter(index -> ERROR.matcher(lines.get(index)).lookingAt()
-                        && addressesIn(lines.get(index)).isEmpty())
-                .findFirst()
-                .ifPresent(index -> doubts.add("Line " + (index + 1) + " of the listing looks like an error message: "
-                        + TerminalText.quote(lines.get(index).strip()) + "."));
+        outline.firstError()
+                .ifPresent(index -> doubts.add(
+                        "Line " + (index + 1) + " of the listing is no part of a table, so it may be an error message: "
+                                + TerminalText.quote(lines.get(index).strip()) + "."));
+        return doubts;
+    }
+
+    /** Throws a {@link CommandException} that quotes the text, unless the text is empty or has a heading, a row or a total of 0. */
+    void requireTable() {
+        if (!outline.isTable()) {
+            List<String> lines = text.lines();
+            String quoted = lines.subList(outline.firstError().orElse(0), lines.size()).stream()
+                    .filter(line -> !line.isBlank())
+                    .findFirst()
+                    .orElse("");
+            throw new CommandException(
+                    ExitCode.FAILED,
+                    "The output is no session table: " + TerminalText.quote(quoted.strip()) + ". Nothing was changed.");
+        }
     }
 
     /** Unlike the addresses, this also counts the sessions that have only one family in a dual-stack network. */
@@ -195,15 +190,16 @@ public final class SessionListing {
         }
     }
 
-    private static boolean endsMidLine(String text) {
-        String rest = text.substring(Math.max(text.lastIndexOf('\n'), text.lastIndexOf('\r')) + 1)
-                .strip();
-        return !rest.isEmpty() && CLOSING_CHARACTERS.indexOf(rest.charAt(rest.length() - 1)) < 0;
+    private static boolean isUnfinished(String lastLine) {
+        return !lastLine.isEmpty() && CLOSING_CHARACTERS.indexOf(lastLine.charAt(lastLine.length() - 1)) < 0;
     }
 
-    /** Returns the signs in the text itself that it is cut short, as sentences. */
-    public List<String> doubts() {
-        return List.copyOf(doubts);
+    /** Returns whether the listing has an address of the pool, or an unfinished address that may be one. */
+    boolean concerns(KnownPool pool) {
+        return lengths.subMap(pool.addresses().first(), true, pool.addresses().last(), true)
+                                .firstEntry()
+                        != null
+                || damagedRows.mayBelongTo(pool);
     }
 
     DamagedRows damagedRows() {
@@ -249,8 +245,8 @@ public final class SessionListing {
             String name = row.cells().getOrDefault("subscriber_id", "");
             // An import names a holder after its DUID, client id or address if it has to, but no RADIUS user has such a
             // name.
-            boolean isUserName =
-                    !name.startsWith("unknown-") && !CLIENT_ID.matcher(name).matches();
+            boolean isUserName = !name.startsWith("unknown-")
+                    && !(name.contains(":") && CLIENT_ID.matcher(name).matches());
             if (isUserName && Ids.subscriberProblem(name) == null) {
                 addressesIn(row.cells().getOrDefault("ip", ""))
                         .forEach(address -> names.merge(address, List.of(name), SessionListing::union));

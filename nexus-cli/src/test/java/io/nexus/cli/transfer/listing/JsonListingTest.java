@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -59,23 +58,24 @@ final class JsonListingTest {
         Set<String> listed = names(listing).keySet();
         assertThat(listed).containsExactly("100.64.0.2", "100.64.0.30");
         assertThat(names(listing).get("100.64.0.2")).isSubsetOf("ann", "02:00:00:00:00:01");
-        assertThat(listing.doubts()).isEmpty();
+        assertThat(listing.doubts(0)).isEmpty();
         // A session that has ended, and whose address is the beginning of a listed one, is no damaged row.
         assertThat(listing.damagedRows()
-                        .find(new TreeMap<>(Map.of("100.64.0.3", "cid")), new TreeSet<>(listed), listed))
+                        .interpret(new TreeMap<>(Map.of("100.64.0.3", "cid")), listed::contains)
+                        .cut())
                 .isEmpty();
     }
 
     @Test
     void responseOfAnIdleRouter_isAnEmptyListing() throws IOException {
         assertThat(names(read("[]"))).isEmpty();
-        assertThat(read("[]").doubts()).isEmpty();
+        assertThat(read("[]").doubts(0)).isEmpty();
     }
 
     @Test
     void responseThatIsCutAnywhere_isDoubted() throws IOException {
         for (int length = 1; length < PPP.length(); length++) {
-            assertThat(read(PPP.substring(0, length)).doubts())
+            assertThat(read(PPP.substring(0, length)).doubts(0))
                     .as(PPP.substring(0, length))
                     .isNotEmpty();
         }
@@ -88,7 +88,7 @@ final class JsonListingTest {
                 "{\"detail\":\"no such command\",\"error\":400,\"message\":\"Bad Request\"}"
             })
     void errorResponse_isNoEmptyListing(String json) throws IOException {
-        assertThat(read(json).doubts()).singleElement().asString().contains("looks like an error message");
+        assertThat(read(json).doubts(0)).singleElement().asString().contains("may be an error message");
     }
 
     @Test
@@ -101,6 +101,6 @@ final class JsonListingTest {
         SessionListing listing = read(json);
 
         assertThat(names(listing)).hasSize(20_000).doesNotContainKey("100.64.200.7");
-        assertThat(listing.doubts()).isEmpty();
+        assertThat(listing.doubts(0)).isEmpty();
     }
 }
