@@ -102,7 +102,8 @@ final class ListingComparison {
                     && !isEmpty
                     && covers(pool.kind())
                     && ofPool.isEmpty()
-                    && !missing.getOrDefault(pool, List.of()).isEmpty()) {
+                    && missing.getOrDefault(pool, List.of()).stream()
+                            .anyMatch(finding -> !pool.isOptedIn || !isUnaddressed(finding))) {
                 omitted.add(pool);
             }
         });
@@ -259,6 +260,10 @@ final class ListingComparison {
     }
 
     /** A session whose accounting has never contained its address may not have negotiated it, so a listing need not show it. */
+    private static boolean isUnaddressed(ListingFinding finding) {
+        return !finding.getReported() && is(finding, Verdict.ON_TIME);
+    }
+
     private static boolean isReporting(ListingFinding finding) {
         return finding.getReported() && (is(finding, Verdict.ON_TIME) || is(finding, Verdict.REPORTED_SINCE));
     }
@@ -276,7 +281,7 @@ final class ListingComparison {
                 .anyMatch(kind -> covers(kind)
                         ? uses.contains(new Use(line, kind, true))
                         : mayBeUnused && uses.contains(new Use(line, kind, false)));
-        if ((is(finding, Verdict.ON_TIME) && !isReporting(finding))
+        if (isUnaddressed(finding)
                 || (line.key != 0 && mayBeOnline)
                 || listedSessions.contains(new Session(line, finding.getSessionId()))) {
             return Result.UNUSED;

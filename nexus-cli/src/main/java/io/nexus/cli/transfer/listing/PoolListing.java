@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Sends the steps of one listing to one pool, in pages. Every method blocks. */
-final class PoolListing {
+class PoolListing {
 
     final KnownPool pool;
     private final ListingClient client;
