@@ -98,7 +98,9 @@ public record ListingStep(
         OVERDUE,
         ENDED,
         /** AGREED, for a lease that is newer than the writes that a learning pool has lost. The API calls it AGREED too. */
-        AGREED_AFTER_LOSS
+        AGREED_AFTER_LOSS,
+        /** ON_TIME, and a PROTECT with the holder's name would agree and change nothing. The API calls it ON_TIME too. */
+        ON_TIME_UNCHANGED
     }
 
     /**

@@ -6,14 +6,17 @@ import io.nexus.api.v1.ListingRequest;
 import io.nexus.api.v1.ListingResponse;
 import io.nexus.cluster.error.Problem;
 import io.nexus.cluster.error.Problems;
+import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.command.ListingStep.Action;
 import io.nexus.statemachine.command.SegmentListingStep;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.RadiusAttribute;
 import io.nexus.statemachine.rows.LearningRow;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -32,6 +35,7 @@ final class ListingRun {
     private final Listing listing;
     private final ListingRequest base;
     private final String name;
+    private final Set<String> unchanged = new HashSet<>();
     private ListingResponse survey = ListingResponse.getDefaultInstance();
     private final Map<PoolEntry, List<ListingEntry>> missing = new HashMap<>();
     private final Map<PoolEntry, List<ListingEntry>> replaced = new HashMap<>();
@@ -104,17 +108,29 @@ final class ListingRun {
     }
 
     private CompletableFuture<?> scan(PoolEntry pool) {
-        return send(Action.SCAN, pool, List.of())
-                .thenAccept(response -> missing.put(
-                        pool,
-                        entries(
-                                response,
-                                finding -> !listing.users.containsKey(finding.getIp())
-                                        && !finding.getVerdict().equals("RECENT"))));
+        return send(Action.SCAN, pool, List.of()).thenAccept(response -> {
+            missing.put(
+                    pool,
+                    entries(
+                            response,
+                            finding -> !listing.users.containsKey(finding.getIp())
+                                    && !finding.getVerdict().equals("RECENT")));
+            response.getFindingsList().stream()
+                    .filter(finding -> finding.getUnchanged()
+                            && ReportMatcher.areRelated(
+                                    finding.getSubscriberId(),
+                                    entry(finding.getIp()).getSubscriberId()))
+                    .forEach(finding -> unchanged.add(finding.getIp()));
+        });
     }
 
     private CompletableFuture<?> protect(PoolEntry pool) {
-        return sendIfAny(Action.PROTECT, pool, listedIn(pool))
+        return sendIfAny(
+                        Action.PROTECT,
+                        pool,
+                        listedIn(pool).stream()
+                                .filter(entry -> !unchanged.contains(entry.getIp()))
+                                .toList())
                 .thenAccept(response -> replaced.put(
                         pool,
                         entries(

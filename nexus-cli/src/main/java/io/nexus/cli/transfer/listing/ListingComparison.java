@@ -192,7 +192,7 @@ final class ListingComparison {
         Map<String, ListingEntry> entries = new LinkedHashMap<>();
         names.forEach((ip, users) -> entries.put(ip, entry(ip, users.isEmpty() ? "" : users.get(0))));
         List<ListingRow> ofPool = new ArrayList<>();
-        for (ListingFinding finding : pool.send(Action.COMPARE, List.copyOf(entries.values()))) {
+        for (ListingFinding finding : pool.compare(List.copyOf(entries.values()))) {
             List<String> users = names.getOrDefault(finding.getIp(), List.of());
             Result result = users.size() > 1
                     ? Result.CONFLICT
@@ -206,7 +206,7 @@ final class ListingComparison {
         }
         listed.put(pool, List.copyOf(entries.values()));
         rows.put(pool, ofPool);
-        List<ListingFinding> known = pool.scan();
+        Collection<ListingFinding> known = pool.scan();
         for (ListingFinding finding : known) {
             boolean isListed = names.containsKey(finding.getIp());
             uses.add(new Use(Line.of(finding), pool.kind(), isListed));
@@ -378,7 +378,7 @@ final class ListingComparison {
      */
     public void protect(boolean mayOptIn) {
         rows.forEach((pool, ofPool) -> {
-            pool.send(Action.PROTECT, listed.getOrDefault(pool, List.of()), mayOptIn ? periodSeconds : 0);
+            pool.protect(listed.getOrDefault(pool, List.of()), mayOptIn ? periodSeconds : 0);
             pool.send(
                     Action.PROTECT,
                     ofPool.stream()

@@ -5,11 +5,18 @@ import io.nexus.api.v1.ListingFinding;
 import io.nexus.api.v1.ListingRequest;
 import io.nexus.api.v1.ListingResponse;
 import io.nexus.cli.transfer.validation.KnownPool;
+import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.command.ListingStep;
 import io.nexus.statemachine.command.ListingStep.Action;
+import io.nexus.statemachine.command.ListingStep.Verdict;
 import io.nexus.statemachine.model.RadiusAttribute;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 /** Sends the steps of one listing to one pool, in pages. Every method blocks. */
 class PoolListing {
@@ -17,6 +24,8 @@ class PoolListing {
     final KnownPool pool;
     private final ListingClient client;
     private final ListingRequest base;
+    private final Map<String, ListingFinding> scanned = new LinkedHashMap<>();
+    private boolean hasScanned;
 
     /** Whether the pool expected the BNG's tables before this run. It is known after the scan. */
     boolean isOptedIn;
@@ -33,24 +42,61 @@ class PoolListing {
         return pool.attribute();
     }
 
-    List<ListingFinding> scan() {
-        List<ListingFinding> findings = new ArrayList<>();
+    /** Returns the addresses that the BNG may use according to Nexus. Only the first call asks the pool. */
+    Collection<ListingFinding> scan() {
+        if (!hasScanned) {
+            scanPages();
+            hasScanned = true;
+        }
+        return scanned.values();
+    }
+
+    private void scanPages() {
         int cursor = 0;
         do {
             ListingResponse page = call(Action.SCAN, base.toBuilder().setCursor(cursor));
-            findings.addAll(page.getFindingsList());
+            page.getFindingsList().forEach(finding -> scanned.put(finding.getIp(), finding));
             isOptedIn = page.getOptedIn();
             cursor = page.getNextCursor();
         } while (cursor != 0);
-        return findings;
+    }
+
+    /** Judges the listed addresses, in their order. The scan has answered for the unchanged ones. */
+    List<ListingFinding> compare(List<ListingEntry> entries) {
+        Map<String, ListingFinding> judged = new HashMap<>();
+        send(Action.COMPARE, withoutUnchanged(entries)).forEach(finding -> judged.put(finding.getIp(), finding));
+        return entries.stream()
+                .map(entry -> isUnchanged(entry)
+                        ? Objects.requireNonNull(scanned.get(entry.getIp())).toBuilder()
+                                .setVerdict(Verdict.AGREED.name())
+                                .build()
+                        : judged.get(entry.getIp()))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    /** Protects the listed addresses. Unless the period is 0, that opts the BNG in. */
+    void protect(List<ListingEntry> entries, int periodSeconds) {
+        send(Action.PROTECT, withoutUnchanged(entries), periodSeconds);
+    }
+
+    private List<ListingEntry> withoutUnchanged(List<ListingEntry> entries) {
+        scan();
+        return entries.stream().filter(entry -> !isUnchanged(entry)).toList();
+    }
+
+    private boolean isUnchanged(ListingEntry entry) {
+        ListingFinding known = scanned.get(entry.getIp());
+        return known != null
+                && known.getUnchanged()
+                && ReportMatcher.areRelated(known.getSubscriberId(), entry.getSubscriberId());
     }
 
     List<ListingFinding> send(Action action, List<ListingEntry> entries) {
         return send(action, entries, 0);
     }
 
-    /** Unless the period is 0, the step opts the BNG in. */
-    List<ListingFinding> send(Action action, List<ListingEntry> entries, int periodSeconds) {
+    private List<ListingFinding> send(Action action, List<ListingEntry> entries, int periodSeconds) {
         List<ListingFinding> findings = new ArrayList<>();
         for (int from = 0; from < entries.size(); from += ListingStep.ENTRIES_MAX) {
             List<ListingEntry> page = entries.subList(from, Math.min(entries.size(), from + ListingStep.ENTRIES_MAX));

@@ -10,7 +10,7 @@ class Level5SegmentRules extends SegmentRules {
     }
 
     @Override
-    public boolean scansOwnAddressesOnly() {
+    public boolean shortensListings() {
         return false;
     }
 

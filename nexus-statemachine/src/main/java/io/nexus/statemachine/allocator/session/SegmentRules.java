@@ -23,8 +23,8 @@ public class SegmentRules {
         return true;
     }
 
-    /** A scan for a listing reads no suspect or marked address of another BNG, so its cost does not grow with the pool's BNGs. */
-    public boolean scansOwnAddressesOnly() {
+    /** A scan for a listing reads no suspect or marked address of another BNG, and says which addresses need no further step. */
+    public boolean shortensListings() {
         return true;
     }
 

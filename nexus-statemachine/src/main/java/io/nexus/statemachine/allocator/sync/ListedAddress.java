@@ -25,6 +25,7 @@ import io.nexus.statemachine.model.ListingMark;
 import io.nexus.statemachine.model.SessionTiming;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.HistoryRow;
+import io.nexus.statemachine.rows.OptInRow;
 import io.nexus.statemachine.rows.Suspicion;
 import java.util.HexFormat;
 import java.util.List;
@@ -287,7 +288,25 @@ final class ListedAddress {
                         session -> !own.contains(session) && !ListingMark.isMark(session));
     }
 
-    Verdict judgeMissing() {
+    /** Most addresses of a regular table are unchanged. Saying so in the scan spares them two further reads. */
+    Verdict judgeScanned() {
+        Verdict verdict = judgeMissing();
+        if (verdict != Verdict.ON_TIME || !transaction.rules().shortensListings()) {
+            return verdict;
+        }
+        OptInRow optIn = pool.optedIn().get(step.label());
+        boolean isUnchanged = optIn != null
+                && optIn.usesPool()
+                && !pool.lostWrites().isLearning()
+                && !pool.lostWrites().isUnverified(unit.row())
+                && !pool.waits().contains(unit.unit())
+                && judgeListed(unit.row().holder().subscriber()) == Verdict.AGREED
+                && needsNoMark(Verdict.AGREED)
+                && replaced().isEmpty();
+        return isUnchanged ? Verdict.ON_TIME_UNCHANGED : verdict;
+    }
+
+    private Verdict judgeMissing() {
         AllocationRow row = Objects.requireNonNull(lease);
         if (unit.isAllocated()
                 && any(

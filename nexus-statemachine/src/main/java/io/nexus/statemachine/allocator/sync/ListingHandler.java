@@ -132,7 +132,7 @@ record ListingHandler(SyncHandler.Context context, LearningHandler learning, Poo
     }
 
     private Outcome scan() {
-        RoaringBitmap units = context.transaction().rules().scansOwnAddressesOnly()
+        RoaringBitmap units = context.transaction().rules().shortensListings()
                 ? pool.bngs().doubtfulAt(bng -> ListingMark.isCalled(bng, step.label()))
                 : RoaringBitmap.or(pool.holds().suspects(), pool.bngs().marked());
         units.or(pool.gatewayIds().unitsOf(step.label()));
@@ -145,7 +145,7 @@ record ListingHandler(SyncHandler.Context context, LearningHandler learning, Poo
         for (int read = 0; read < SCANNED_MAX && each.hasNext(); read++) {
             ListedAddress address = address(Integer.toUnsignedLong(each.next()));
             if (address.mayBeUsedByBng()) {
-                findings.add(address.finding(address.judgeMissing()));
+                findings.add(address.finding(address.judgeScanned()));
             }
         }
         return new Outcome.Compared(step.token(), findings, each.hasNext() ? Integer.toUnsignedLong(each.next()) : 0);

@@ -177,14 +177,19 @@ public final class ListingService {
             response.setToken(new SyncToken(0, Map.of(pool.segment(), outcome.token())).encode());
         }
         for (ListingStep.Finding finding : outcome.findings()) {
-            boolean beganAfterLoss = finding.verdict() == ListingStep.Verdict.AGREED_AFTER_LOSS;
+            ListingStep.Verdict verdict = switch (finding.verdict()) {
+                case AGREED_AFTER_LOSS -> ListingStep.Verdict.AGREED;
+                case ON_TIME_UNCHANGED -> ListingStep.Verdict.ON_TIME;
+                default -> finding.verdict();
+            };
             response.addFindingsBuilder()
                     .setIp(
                             finding.address().isAddress()
                                     ? finding.address().address()
                                     : finding.address().toString())
-                    .setVerdict((beganAfterLoss ? ListingStep.Verdict.AGREED : finding.verdict()).name())
-                    .setBeganAfterLoss(beganAfterLoss)
+                    .setVerdict(verdict.name())
+                    .setBeganAfterLoss(finding.verdict() == ListingStep.Verdict.AGREED_AFTER_LOSS)
+                    .setUnchanged(finding.verdict() == ListingStep.Verdict.ON_TIME_UNCHANGED)
                     .setSubscriberId(finding.subscriber())
                     .setGatewayId(finding.gateway())
                     .setSessionId(finding.session())
