@@ -26,6 +26,7 @@ final class ListingSimulation {
 
     private static Model model(RandomStream random) {
         Set<Hazard> hazards = new TreeSet<>(List.of(Hazard.values()));
+        hazards.remove(Hazard.TWINS_AT_QUIET_BNG); // only the ambiguous population may have two lines of one user name
         hazards.removeIf(hazard -> random.chance(0.7));
         return new Model(
 
