@@ -99,8 +99,10 @@ public final class GrpcServer implements AutoCloseable {
         MetricsInterceptor metrics = new MetricsInterceptor(meters);
         AccessInterceptor guardWithDeadlines = new AccessInterceptor(
                 access, new CallDeadlines(settings.defaultDeadline(), settings.maxDeadline(), meters));
+        ResponseBudget responses = new ResponseBudget();
         for (BindableService service : services) {
-            builder.addService(ServerInterceptors.intercept(limits.limit(service), guardWithDeadlines, metrics));
+            builder.addService(
+                    ServerInterceptors.intercept(limits.limit(service), responses, guardWithDeadlines, metrics));
         }
         server = builder.build().start();
     }
