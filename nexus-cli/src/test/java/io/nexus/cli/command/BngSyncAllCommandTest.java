@@ -32,9 +32,13 @@ final class BngSyncAllCommandTest {
     void start(@TempDir Path temporary) throws Exception {
         dir = temporary;
         node = new EmbeddedNode(dir.resolve("data"));
-        NodeCommands.of(node.grpc()).ok("pool create homes --cidr 10.0.0.0/24 --ttl 3600");
+        NodeCommands nexus = NodeCommands.of(node.grpc());
+        nexus.ok("pool create homes --cidr 10.0.0.0/24 --ttl 3600");
+        nexus.ok("pool create first --cidr 10.1.0.0/24 --ttl 3600 --exclude 10.1.0.9");
+        nexus.ok("pool create second --cidr 10.2.0.0/24 --ttl 3600");
+        nexus.ok("pool create spare --cidr 10.3.0.0/24 --ttl 3600");
         for (int number = 2; number <= 5; number++) {
-            connect(number);
+            connect(number, "10.0.0." + number);
         }
         // A leader raises a segment to the cluster's feature level only after its first pool exists.
         await().atMost(Duration.ofMinutes(1))
@@ -46,10 +50,10 @@ final class BngSyncAllCommandTest {
         node.close();
     }
 
-    private void connect(int number) throws Exception {
+    private void connect(int number, String ip) throws Exception {
         String json = """
                 {"Acct-Status-Type": "Start", "NAS-Identifier": "bng-%1$d", "User-Name": "user%1$d",
-                 "Acct-Session-Id": "S%1$d", "Framed-IP-Address": "10.0.0.%1$d"}""".formatted(number);
+                 "Acct-Session-Id": "S%1$d", "Framed-IP-Address": "%2$s"}""".formatted(number, ip);
         HttpRequest start = HttpRequest.newBuilder(URI.create("http://" + node.http() + "/api/v1/radius/accounting"))
                 .header("Content-Type", "application/json")
                 .POST(HttpRequest.BodyPublishers.ofString(json))
@@ -122,6 +126,56 @@ final class BngSyncAllCommandTest {
                 .containsExactly("bng-5: differences remain: 0 agreed, 1 conflict.");
         assertThat(syncAll(ExitCode.REFUSED, conflict + "- {name: bng-4, command: [printf, 10.0.0.4]}"))
                 .anyMatch(line -> line.startsWith("bng-4: failed: The listing looks cut short"));
+    }
+
+    @Test
+    void failedTable_isShownWithItsReason_evenIfItIsTheFirst() throws IOException {
+        NodeCommands nexus = NodeCommands.of(node.grpc());
+        // The command waits only briefly for its report, and a segment may not have reached feature level 6 yet.
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+            syncAll(ExitCode.FAILED, "- {name: new, command: [sh, -c, \"echo No route to host >&2; exit 255\"]}");
+            new NodeCommands(List.of())
+                    .run(
+                            ExitCode.REFUSED,
+                            "bng sync bng-2 --server " + node.grpc() + " --apply --complete --every 5m -- true");
+
+            assertThat(nexus.ok("bng show new"))
+                    .containsPattern("opted in +no")
+                    .containsPattern("last failure +2.*No route to host");
+            assertThat(nexus.ok("bng show bng-2"))
+                    .containsPattern(
+                            "opted in +yes\\Rperiod +5 min\\Rlast good table +2.*\\Rlast failure +2.*no session was ended");
+        });
+    }
+
+    @Test
+    void entry_followsItsPoolGroup_andNamesWhatItLeavesOut() throws Exception {
+        NodeCommands nexus = NodeCommands.of(node.grpc());
+        nexus.ok("group create residential first");
+        connect(6, "10.1.0.6");
+        String entry = "- {name: bng-6, command: [echo, 10.1.0.6 10.1.0.9 10.1.1.7 10.2.0.6], pools: [residential]}\n";
+        String other = "- {name: bng-6, command: [echo, 10.2.0.6], pools: [second]}";
+
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(syncAll(ExitCode.OK, entry))
+                        .singleElement()
+                        .asString()
+                        .contains(
+                                "addresses of second, which no entry of this BNG covers",
+                                "10.1.0.9 and 1 more next to a pool"));
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() ->
+                        assertThat(syncAll(ExitCode.OK, entry + other)).noneMatch(line -> line.contains("no entry")));
+
+        nexus.ok("group update residential first second spare");
+        assertThat(syncAll(ExitCode.USAGE, entry + other))
+                .hasSize(2)
+                .allMatch(line -> line.contains("failed: Another entry of this BNG also covers second."));
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+            assertThat(syncAll(ExitCode.OK, entry)).noneMatch(line -> line.contains("no entry"));
+            assertThat(nexus.ok("pool show spare -o json")).contains("bng-6");
+        });
+        assertThat(nexus.ok("pool show homes -o json")).doesNotContain("bng-6");
     }
 
     /** The socket accepts connections, and never answers. */

@@ -26,6 +26,7 @@ import io.nexus.statemachine.rows.RestorationRow;
 import io.nexus.statemachine.rows.ReuseWaitRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.SyncRow;
+import io.nexus.statemachine.rows.TableFailureRow;
 import io.nexus.statemachine.rows.TablePageRow;
 import io.nexus.statemachine.rows.UnitRow;
 import java.lang.reflect.Field;
@@ -98,6 +99,7 @@ final class RowFormats {
             case "HISTORY_NOTE" -> HistoryNoteRow.decode(value).encode();
             case "SYNC" -> SyncRow.decode(value).encode();
             case "AWAITED_TABLES" -> AwaitedTablesRow.decode(value).encode();
+            case "TABLE_FAILURE" -> TableFailureRow.decode(value).encode();
             case "IDLE_OPT_INS" -> IdleOptInsRow.decode(value).encode();
             case "OPT_IN" -> OptInRow.decode(value).encode();
             case "REUSE_WAIT" -> ReuseWaitRow.decode(value).encode();

@@ -26,7 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class TableTimerSystemTest {
     private static final int ADDRESSES = 29;
     private static final int RESIDENTS = 26;
-    private static final String ALERT = "BNG_TABLE_OVERDUE";
+    /** The entry whose command hangs raises an alert of the same kind, so the test looks for the summary. */
+    private static final String ALERT = "BNG " + TableTimerMachine.NAS + " has missed three session tables";
 
     private final NasLab lab = NasLab.withOneNode();
     private TableTimerMachine timer;
@@ -128,7 +129,7 @@ final class TableTimerSystemTest {
         timer.awaitTables(1);
         assertThat(alerts()).doesNotContain(ALERT);
         timer.stopTimer();
-        slowly("the alert").untilAsserted(() -> assertThat(alerts()).contains(ALERT, TableTimerMachine.NAS));
+        slowly("the alert").untilAsserted(() -> assertThat(alerts()).contains(ALERT, "BNG_TABLE_OVERDUE"));
         timer.startTimer();
         slowly("the end of the alert").untilAsserted(() -> assertThat(alerts()).doesNotContain(ALERT));
     }

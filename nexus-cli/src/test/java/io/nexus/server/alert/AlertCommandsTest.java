@@ -27,6 +27,7 @@ import io.nexus.server.service.bng.BngEvidence;
 import io.nexus.server.service.bng.BngStatus;
 import io.nexus.server.service.bng.OptInStatus;
 import io.nexus.server.service.bng.OverdueTables;
+import io.nexus.server.service.bng.PoolsWithoutTables;
 import io.nexus.server.service.bng.SyncStatus;
 import io.nexus.server.service.bng.TableSummary;
 import io.nexus.server.service.directory.Capacity;
@@ -318,7 +319,8 @@ final class AlertCommandsTest {
         for (String name : AWKWARD_NAMES) {
             OptInRow row = OptInRow.of(name, Bng.named(name), 60_000, 1).usingPool();
             var pool = new OverdueTables.InPool(new OptInStatus(POOL, List.of(row), 1, null, false), row);
-            alerts.add(OverdueTableAlerts.alert(new OverdueTables(name, List.of(pool), true), true));
+            alerts.add(OverdueTableAlerts.alert(new OverdueTables(name, List.of(pool), true, null), true, true));
+            alerts.add(OverdueTableAlerts.alert(new PoolsWithoutTables(name, List.of("-homes")), true));
         }
         return alerts;
     }

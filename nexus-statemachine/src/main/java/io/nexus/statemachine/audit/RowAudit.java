@@ -24,6 +24,7 @@ import io.nexus.statemachine.rows.ReservationRow;
 import io.nexus.statemachine.rows.ReuseWaitRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.SyncRow;
+import io.nexus.statemachine.rows.TableFailureRow;
 import io.nexus.statemachine.rows.TablePageRow;
 import io.nexus.statemachine.rows.UnitRow;
 import io.nexus.statemachine.storage.IndexRule;
@@ -111,6 +112,7 @@ final class RowAudit {
             case RowKeys.TABLE_PAGE -> TablePageRow.decode(value);
             case RowKeys.AWAITED_TABLES -> AwaitedTablesRow.decode(value);
             case RowKeys.OPT_IN -> OptInRow.decode(value);
+            case RowKeys.TABLE_FAILURE -> TableFailureRow.decode(value);
             case RowKeys.IDLE_OPT_INS -> IdleOptInsRow.decode(value);
             case RowKeys.REUSE_WAIT -> ReuseWaitRow.decode(value);
             case RowKeys.LEARNING -> LearningRow.decode(value);

@@ -278,7 +278,8 @@ public final class CommandCodec {
             case IMPORT_ALLOCATION -> new ImportAllocation(readAllocate(reader), reader.bool());
             case RECLAIM -> readReclaim(reader);
             case ListingCodec.TYPE, ListingCodec.STEP_5 -> ListingCodec.read(type, reader);
-            case ListingCodec.SURVEY, ListingCodec.COUNT_IDLE -> ListingCodec.readSegmentStep(type, reader);
+            case ListingCodec.SURVEY, ListingCodec.COUNT_IDLE, ListingCodec.NOTE_FAILURE ->
+                ListingCodec.readSegmentStep(type, reader);
             case SyncCodec.CALL,
                     SyncCodec.CALL_5,
                     SyncCodec.OPEN_POOL,

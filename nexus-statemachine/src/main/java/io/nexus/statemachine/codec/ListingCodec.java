@@ -18,6 +18,7 @@ final class ListingCodec {
     static final int SURVEY = 185;
 
     static final int COUNT_IDLE = 186;
+    static final int NOTE_FAILURE = 191;
 
     private ListingCodec() {}
 
@@ -29,10 +30,16 @@ final class ListingCodec {
             SyncCodec.writeToken(out, count.token()).vint(count.ageMillis()).vint(count.periodMillis());
             ListCodec.write(out, count.shown(), ByteWriter::vint31);
             ListCodec.write(out, count.others(), ByteWriter::vint31);
+        } else if (step instanceof SegmentListingStep.NoteFailure note) {
+            out.u8(NOTE_FAILURE).string(note.label()).vint31(note.instance()).u64(note.tenant());
+            out.vint(note.periodMillis()).string(note.reason());
         }
     }
 
     static SegmentListingStep readSegmentStep(int type, ByteReader in) {
+        if (type == NOTE_FAILURE) {
+            return new SegmentListingStep.NoteFailure(in.string(), in.vint31(), in.u64(), in.vint(), in.string());
+        }
         return type == SURVEY
                 ? new SegmentListingStep.Survey(in.string(), readInstances(in))
                 : new SegmentListingStep.CountIdle(

@@ -4,6 +4,7 @@ import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.TableToken;
+import io.nexus.statemachine.rows.TableFailureRow;
 import java.util.List;
 
 /**
@@ -16,6 +17,9 @@ public sealed interface SegmentListingStep extends SyncCommand {
 
     /** The name of {@link CountIdle} in the API. */
     String COUNT_IDLE = "COUNT_IDLE";
+
+    /** The name of {@link NoteFailure} in the API. */
+    String NOTE_FAILURE = "NOTE_FAILURE";
 
     /** Takes the place of a pool instance in {@link ListingStep#epoch}, for a token that is valid in the whole segment. */
     int ALL_POOLS = -1;
@@ -60,6 +64,19 @@ public sealed interface SegmentListingStep extends SyncCommand {
                     || ageMillis < 0
                     || periodMillis <= 0) {
                 throw new IllegalArgumentException("The BNG, age or period of a listing step is out of range");
+            }
+        }
+    }
+
+    /** Ends a listing that has failed or was refused. It stores a {@link TableFailureRow} with these fields, and changes no pool. */
+    record NoteFailure(String label, int instance, long tenant, long periodMillis, String reason)
+            implements SegmentListingStep {
+        public NoteFailure {
+            if (label.isEmpty()
+                    || !new Attachment(label, "").isPossible()
+                    || periodMillis <= 0
+                    || reason.codePointCount(0, reason.length()) > TableFailureRow.REASON_LENGTH_MAX) {
+                throw new IllegalArgumentException("The BNG, period or reason of a failed listing is out of range");
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.nexus.statemachine.rows;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -42,6 +43,8 @@ public final class RowKeys {
     public static final byte OPT_IN = 0x0B;
     /** Needs feature level 6. */
     public static final byte IDLE_OPT_INS = 0x0A;
+    /** Needs feature level 6. */
+    public static final byte TABLE_FAILURE = 0x07;
 
     public static final byte REUSE_WAIT = 0x0C;
 
@@ -238,6 +241,18 @@ public final class RowKeys {
         byte[] key = optIn(0, label);
         key[0] = IDLE_OPT_INS;
         return key;
+    }
+
+    /** Returns the key of a {@link TableFailureRow}. The row may outlive its pool, so the key begins with the instance 0. */
+    static byte[] tableFailure(int instance, long tenant, String label) {
+        byte[] text = label.getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocate(INSTANCE_KEY_BYTES + Integer.BYTES + Long.BYTES + text.length)
+                .put(TABLE_FAILURE)
+                .putInt(0)
+                .putInt(instance)
+                .putLong(tenant)
+                .put(text)
+                .array();
     }
 
     public static byte[] reuseWait(int instance, long unit) {

@@ -42,6 +42,7 @@
  * | 0x0D | instance u32  |                AWAITED_TABLES {@link io.nexus.statemachine.rows.AwaitedTablesRow}
  * | 0x0B | instance u32  | label     |    OPT_IN      {@link io.nexus.statemachine.rows.OptInRow}
  * | 0x0A | 0 u32         | label     |    IDLE_OPT_INS {@link io.nexus.statemachine.rows.IdleOptInsRow}
+ * | 0x07 | 0 u32 | instance u32 | tenant u64 | label |  TABLE_FAILURE {@link io.nexus.statemachine.rows.TableFailureRow}
  * | 0x0C | instance u32  | unit u32  |    REUSE_WAIT  {@link io.nexus.statemachine.rows.ReuseWaitRow}
  * | 0x1D | instance u32  | [unit u32 | ended ms u64] |  HISTORY_NOTE {@link io.nexus.statemachine.rows.HistoryNoteRow}
  * | 0x1F | instance u32  | unit, hash     COLLISION   {@link io.nexus.statemachine.rows.CollisionRow}

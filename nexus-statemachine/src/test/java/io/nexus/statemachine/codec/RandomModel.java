@@ -138,7 +138,10 @@ public final class RandomModel {
     }
 
     public Command command() {
-        return switch (random.nextInt(43)) {
+        return switch (random.nextInt(44)) {
+            case 43 ->
+                new SegmentListingStep.NoteFailure(
+                        "bng-" + count(), count(), random.nextLong(), 1L + count(), "failure " + count());
             case 36 -> syncCall();
             case 40 ->
                 new SyncCommand.OpenPoolAwaiting(

@@ -91,6 +91,10 @@ final class Listing {
         }
     }
 
+    void fail() {
+        pool.script().apply(new SegmentListingStep.NoteFailure(label, pool.instance(), 0, 10_000, "No route to host"));
+    }
+
     private Command step(Action action) {
         return step(action, label, bng);
     }

@@ -207,10 +207,12 @@ final class ListingScenarios {
         Listing listing = new Listing(pool);
         s.maybeOneOf(listing::optIn, listing::mark, () -> pool.radiusSession().logIn());
         listing.countInSegment(true);
+        listing.fail();
         s.maybeOneOf(pool::loseWrites, pool::seal, () -> listing.apply(Action.OPT_OUT));
         s.pause(10, 0, 130, 700_000);
         listing.countInSegment(s.oneOf(List.of(true, false)));
         s.usually(() -> pool.radiusSession().logIn());
+        listing.fail();
         listing.countInSegment(true);
     }
 

@@ -245,7 +245,8 @@ public final class MetricNames {
             gauge(
                     BNG_TABLE_OVERDUE,
                     "1 while a BNG on the API calls, but has completed no table in the two minutes since Nexus asked for one,"
-                            + " or while an opted-in RADIUS BNG has missed three tables",
+                            + " or while a RADIUS BNG has missed three tables, is not opted in because they fail, or sends none for an IPv4"
+                            + " pool with its sessions",
                     "bng",
                     "address",
                     "source"),

@@ -69,7 +69,6 @@ public final class AccessRules {
                 needs(MONITOR).scoped(),
                 "nexus.v1.PoolService/GetPool",
                 "nexus.v1.GroupService/GetGroup",
-                "nexus.v1.GroupService/ListGroups",
                 "nexus.v1.UsageService/GetUsage",
                 "GET /api/v1/pools/{id}/usage",
                 "GET /api/v1/pools",
@@ -197,7 +196,11 @@ public final class AccessRules {
                 "POST /api/v1/gateways/{gateway}/release");
 
         // The calls of `nexus bng sync`. A comparison changes no lease, but it goes through the log.
-        add(rules, needs(MONITOR).scoped().alsoForListingRole(), "nexus.v1.PoolService/ListPools");
+        add(
+                rules,
+                needs(MONITOR).scoped().alsoForListingRole(),
+                "nexus.v1.PoolService/ListPools",
+                "nexus.v1.GroupService/ListGroups");
         add(rules, needs(READ).scoped().alsoForListingRole(), "nexus.v1.BngService/ListBngs");
         add(rules, needs(PROVISION).scoped().alsoForListingRole(), "nexus.v1.BngService/CompareListing");
         add(rules, needs(PROVISION).scoped().andAudited().alsoForListingRole(), "nexus.v1.BngService/ApplyListing");

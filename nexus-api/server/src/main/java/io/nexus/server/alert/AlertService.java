@@ -112,7 +112,7 @@ public final class AlertService {
                         : ConflictAlerts.byPool(conflicts));
         alerts.addAll(TwoAllocatorAlerts.of(survey.overlaps(), context.directory(), isUnlimited && caller.mayRead));
         alerts.addAll(LearningAlerts.of(context, bngs, clock.millis()));
-        alerts.addAll(OverdueTableAlerts.of(context, bngs, clock.millis()));
+        alerts.addAll(OverdueTableAlerts.of(context, bngs, caller.mayRead, clock.millis()));
         alerts.addAll(CredentialAlerts.of(
                 sources.credentials, credential -> isUnlimited || caller.owns(credential), clock.instant()));
         alerts.addAll(FailoverAlerts.of(bngs, context.directory(), clock.millis()));

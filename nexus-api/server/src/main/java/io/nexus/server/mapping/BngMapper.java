@@ -4,8 +4,10 @@ import io.nexus.api.v1.BngIdentity;
 import io.nexus.api.v1.BngPath;
 import io.nexus.api.v1.BngPool;
 import io.nexus.api.v1.ListBngsResponse;
+import io.nexus.server.service.access.CallContext;
 import io.nexus.server.service.bng.BngQueryService.Listing;
 import io.nexus.server.service.bng.BngStatus;
+import io.nexus.server.service.bng.BngTablesQuery;
 import io.nexus.server.service.bng.SyncStatus;
 import io.nexus.server.service.bng.TableSummary;
 import io.nexus.statemachine.model.Bng;
@@ -27,6 +29,13 @@ public final class BngMapper {
     public static boolean isOnApi(io.nexus.api.v1.BngStatus bng) {
         return bng.getIdentitiesCount() > 0
                 && bng.getIdentities(0).getSource().equals(Bng.ofApi("").source());
+    }
+
+    /** Also describes the regular tables of the BNGs with this name or address. */
+    public static ListBngsResponse response(Listing listing, String nameOrAddress, CallContext context) {
+        return response(listing).toBuilder()
+                .addAllTables(BngTablesQuery.matching(nameOrAddress, listing.bngs(), context))
+                .build();
     }
 
     public static ListBngsResponse response(Listing listing) {

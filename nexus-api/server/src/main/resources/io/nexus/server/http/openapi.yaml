@@ -3150,7 +3150,7 @@ components:
       type: object
       required: [kind, severity, subject, summary, advice, commands]
       properties:
-        kind: {type: string, description: 'SEGMENT_NO_QUORUM, UPGRADE_NOT_FINALIZED, ADDRESS_COLLISION, POOL_COLLISIONS, ADDRESS_CONFLICT, POOL_CONFLICTS, POOL_TWO_ALLOCATORS, DISK_STALLED, NODE_DOWN, LINK_BROKEN, RADIUS_UPSTREAM_SILENT, POOL_LEARNING, POOL_AWAITS_TABLE, BNG_FAILOVER_BLOCKED, GROUP_FULL, POOL_FULL, OLD_SHARE_FULL, BNG_SILENT, BNG_PATH_SILENT, BNG_INFERENCE_DISPROVED, BNG_DUPLICATE_ID, BNG_SESSIONS_UNPROTECTED, BNG_TABLE_OVERDUE, GROUP_NEARLY_FULL, POOL_NEARLY_FULL, CLOCK_UNCONFIRMED, LOG_AHEAD, CREDENTIAL_EXPIRY, CERTIFICATE_EXPIRY, BACKUP_MISSING, BACKUP_OVERDUE, BNG_NO_INTERIM_UPDATES or BNG_SLOW_REPORTS. Releases may add kinds.'}
+        kind: {type: string, description: 'SEGMENT_NO_QUORUM, UPGRADE_NOT_FINALIZED, ADDRESS_COLLISION, POOL_COLLISIONS, ADDRESS_CONFLICT, POOL_CONFLICTS, POOL_TWO_ALLOCATORS, DISK_STALLED, NODE_DOWN, LINK_BROKEN, RADIUS_UPSTREAM_SILENT, POOL_LEARNING, POOL_AWAITS_TABLE, BNG_FAILOVER_BLOCKED, GROUP_FULL, POOL_FULL, OLD_SHARE_FULL, BNG_SILENT, BNG_PATH_SILENT, BNG_INFERENCE_DISPROVED, BNG_DUPLICATE_ID, BNG_SESSIONS_UNPROTECTED, BNG_TABLE_OVERDUE, POOL_WITHOUT_TABLES, GROUP_NEARLY_FULL, POOL_NEARLY_FULL, CLOCK_UNCONFIRMED, LOG_AHEAD, CREDENTIAL_EXPIRY, CERTIFICATE_EXPIRY, BACKUP_MISSING, BACKUP_OVERDUE, BNG_NO_INTERIM_UPDATES or BNG_SLOW_REPORTS. Releases may add kinds.'}
         severity: {type: string, description: 'CRITICAL if subscribers are affected or about to be, else WARNING.'}
         subject: {type: string, description: 'The address, the segment number, or the name of the pool, group, BNG, node or credential.'}
         summary: {type: string, description: A headline. The wording may change.}
@@ -3218,7 +3218,7 @@ components:
 
     ListBngsResponse:
       type: object
-      required: [bngs, total, as_of, answered_by, expiry_suspended]
+      required: [bngs, total, as_of, answered_by, expiry_suspended, tables]
       properties:
         bngs:
           type: array
@@ -3233,6 +3233,22 @@ components:
           description: Position and staleness of the data that the node read.
         answered_by: {type: string, description: Id of the responding node.}
         expiry_suspended: {type: boolean, description: 'A node is down or drops reports, so silence ends no session.'}
+        tables:
+          type: array
+          description: 'Only with a name or address: the regular session tables of these RADIUS BNGs, which need not have a session. At most 20.'
+          items: {$ref: '#/components/schemas/BngTables'}
+
+    BngTables:
+      type: object
+      required: [name, opted_in, period_seconds, last_table_ms, overdue, last_failure_ms, last_failure]
+      properties:
+        name: {type: string, description: The name or address under which the tables are sent.}
+        opted_in: {type: boolean, description: A pool expects the tables. False if they have only failed.}
+        period_seconds: {type: integer, description: The time between two tables.}
+        last_table_ms: {type: integer, description: 'Unix milliseconds when the last good table was begun, or 0 if there is none.'}
+        overdue: {type: boolean, description: A pool has missed three tables.}
+        last_failure_ms: {type: integer, description: 'Unix milliseconds, or 0 if there is none. A limited caller gets only what a credential with the same limits has reported.'}
+        last_failure: {type: string, description: 'The reason, as one line of at most 500 characters, which may quote the BNG.'}
 
     RadiusReport:
       type: object

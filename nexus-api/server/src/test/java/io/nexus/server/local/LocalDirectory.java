@@ -23,11 +23,12 @@ import io.nexus.statemachine.rows.OptInRow;
 import io.nexus.statemachine.rows.PoolRow;
 import io.nexus.statemachine.rows.ReservationRow;
 import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.rows.TableFailureRow;
 import io.nexus.statemachine.storage.NodeStore;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -227,18 +228,32 @@ public final class LocalDirectory implements PoolDirectory {
     }
 
     @Override
-    public List<OptInRow> optedIn(int instance) {
+    public List<OptInRow> ownOptIns(int instance) {
         PoolEntry pool = byInstance(instance);
         List<OptInRow> rows = new ArrayList<>();
         if (pool != null) {
             store.segment(pool.segment())
                     .scan(RowKeys.optIn(instance, ""), (key, value) -> rows.add(OptInRow.decode(value)));
-            store.segment(pool.segment())
+        }
+        return rows;
+    }
+
+    @Override
+    public Collection<IdleOptInsRow> idleOptIns(int segment) {
+        List<IdleOptInsRow> rows = new ArrayList<>();
+        store.segment(segment)
+                .scan(RowKeys.allOf(RowKeys.IDLE_OPT_INS), (key, value) -> rows.add(IdleOptInsRow.decode(value)));
+        return rows;
+    }
+
+    @Override
+    public List<TableFailureRow> tableFailures() {
+        List<TableFailureRow> rows = new ArrayList<>();
+        for (int segment = 1; segment <= segments; segment++) {
+            store.segment(segment)
                     .scan(
-                            RowKeys.allOf(RowKeys.IDLE_OPT_INS),
-                            (key, value) -> Optional.ofNullable(
-                                            IdleOptInsRow.decode(value).in(instance))
-                                    .ifPresent(rows::add));
+                            RowKeys.allOf(RowKeys.TABLE_FAILURE),
+                            (key, value) -> rows.add(TableFailureRow.decode(value)));
         }
         return rows;
     }

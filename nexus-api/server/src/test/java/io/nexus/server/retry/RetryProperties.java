@@ -142,6 +142,7 @@ final class RetryProperties {
             "ListingStep",
             "Survey",
             "CountIdle",
+            "NoteFailure",
             "RequestTable",
             "RestoreRows",
             "NoteRecords",

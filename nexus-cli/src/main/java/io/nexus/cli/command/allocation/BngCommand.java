@@ -2,6 +2,7 @@ package io.nexus.cli.command.allocation;
 
 import io.nexus.api.v1.BngServiceGrpc;
 import io.nexus.api.v1.BngStatus;
+import io.nexus.api.v1.BngTables;
 import io.nexus.api.v1.ListBngsRequest;
 import io.nexus.api.v1.ListBngsResponse;
 import io.nexus.api.v1.RequestTableRequest;
@@ -45,7 +46,7 @@ public final class BngCommand {
         @Mixin
         FreshnessOptions freshness = new FreshnessOptions();
 
-        abstract void print(List<BngStatus> bngs);
+        abstract void print(List<BngStatus> bngs, List<BngTables> tables);
 
         private ListBngsResponse fetch(String nameOrAddress) {
             ListBngsRequest request = ListBngsRequest.newBuilder()
@@ -55,14 +56,14 @@ public final class BngCommand {
             return server.call(client -> client.listBngs(request));
         }
 
-        /** Prints the matching BNGs, and returns their number. */
+        /** Prints the matching BNGs, and returns 0 if there is none. */
         final int run(String nameOrAddress) {
             ListBngsResponse response = fetch(nameOrAddress);
             if (server.json()) {
                 server.show(response);
-                return response.getTotal();
+                return response.getTotal() + response.getTablesCount();
             }
-            print(response.getBngsList());
+            print(response.getBngsList(), response.getTablesList());
             if (response.getExpirySuspended()
                     && !response.getBngsList().stream().allMatch(BngMapper::isOnApi)) {
                 server.print(
@@ -73,7 +74,7 @@ public final class BngCommand {
                         + " BNGs. Select another by its address with `nexus bng show`.");
             }
             server.print(Texts.freshness(server.names().of(response.getAnsweredBy()), response.getAsOfList()));
-            return response.getTotal();
+            return response.getTotal() + response.getTablesCount();
         }
     }
 
@@ -100,7 +101,7 @@ public final class BngCommand {
         }
 
         @Override
-        void print(List<BngStatus> bngs) {
+        void print(List<BngStatus> bngs, List<BngTables> tables) {
             if (bngs.isEmpty()) {
                 server.print("No BNG has a session.");
             }
@@ -110,7 +111,10 @@ public final class BngCommand {
 
     @Command(
             name = "show",
-            description = {"Show a BNG with its pools.", "If several BNGs match, the command shows each of them."},
+            description = {
+                "Show a BNG with its pools, its last good session table and the last failure of one.",
+                "If several BNGs match, the command shows each of them."
+            },
             footerHeading = "%nExamples:%n",
             footer = {"  nexus bng show bng-1", "  nexus bng show 192.0.2.1"})
     static final class Show extends Query {
@@ -126,12 +130,13 @@ public final class BngCommand {
         }
 
         @Override
-        void print(List<BngStatus> bngs) {
+        void print(List<BngStatus> bngs, List<BngTables> tables) {
             if (bngs.isEmpty()) {
                 server.print(
                         "No BNG with the name or address " + TerminalText.quote(nameOrAddress) + " has a session.");
             }
             bngs.forEach(new BngPrinter(server)::printDetails);
+            tables.forEach(new BngPrinter(server)::printTables);
         }
     }
 

@@ -8,6 +8,7 @@ import io.nexus.api.v1.BngPath;
 import io.nexus.api.v1.BngPool;
 import io.nexus.api.v1.BngStatus;
 import io.nexus.api.v1.BngSync;
+import io.nexus.api.v1.BngTables;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
 import io.nexus.cli.common.Plurals;
@@ -148,6 +149,21 @@ record BngPrinter(ServerOptions server) {
             server.print("This BNG's leases cannot expire. Check its interim accounting.");
         }
         warnings(bng).forEach(server::print);
+        server.print("");
+    }
+
+    void printTables(BngTables tables) {
+        server.show(new Table("TABLES OF", tables.getName())
+                .row("opted in", tables.getOptedIn() ? "yes" : "no, because no table has been accepted")
+                .row("period", interval(tables.getPeriodSeconds()))
+                .row(
+                        "last good table",
+                        time(tables.getLastTableMs()) + (tables.getOverdue() ? "; overdue, see `nexus alerts`" : ""))
+                .row(
+                        "last failure",
+                        tables.getLastFailureMs() == 0
+                                ? "none"
+                                : time(tables.getLastFailureMs()) + ": " + tables.getLastFailure()));
         server.print("");
     }
 

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -77,7 +78,7 @@ public final class BngSyncCommand implements Callable<Integer> {
             names = {"-p", "--pool"},
             split = ",",
             paramLabel = "POOL",
-            description = "Compare only these pools. Default: all of the address space.")
+            description = "Compare only these pools or pool groups. Default: all of the address space.")
     List<String> poolIds = new ArrayList<>();
 
     @Option(
@@ -95,7 +96,15 @@ public final class BngSyncCommand implements Callable<Integer> {
         Set<String> stillLearning = new TreeSet<>();
         try (NexusClient client = server.client(server.servers(), Duration.ZERO)) {
             ListingClient listings = new ListingClient(client);
-            result = new BngSyncRun(listings, options, server::warn).run(ageSeconds, source::read);
+            try {
+                result = new BngSyncRun(listings, options, server::warn).run(ageSeconds, source::read);
+            } catch (IOException | RuntimeException e) {
+                reportFailure(listings, options, Objects.requireNonNullElse(e.getMessage(), e.toString()));
+                throw e;
+            }
+            if (result.isRefused()) {
+                reportFailure(listings, options, result.refusal());
+            }
             if (stillLearning.addAll(result.learningPools())) {
                 stillLearning.retainAll(listings.learningPools(space));
             }
@@ -115,6 +124,13 @@ public final class BngSyncCommand implements Callable<Integer> {
                             + " If you have checked that the listing is complete, add --force.");
         }
         return (result.hasOpenDifferences() ? ExitCode.VIOLATED : ExitCode.OK).code();
+    }
+
+    /** Only a regular table is reported, because the operator sees the failure of any other run at once. */
+    private static void reportFailure(ListingClient client, BngSyncRun.Options options, String reason) {
+        if (options.periodSeconds() != 0) {
+            ListingClient.awaitReports(List.of(client.reportFailure(options, reason)));
+        }
     }
 
     private int period() {

@@ -23,7 +23,12 @@ public record BngSyncResult(
         boolean isRefused,
         Set<String> learningPools,
         Set<String> usedPools,
-        List<String> omittedPools) {
+        List<String> omittedPools,
+        IgnoredAddresses ignored) {
+    /** Returns why a refused listing has ended no session. */
+    public String refusal() {
+        return "The listing looks cut short, so no session was ended. " + String.join(" ", doubts);
+    }
 
     /** Returns whether differences remain that the run has not repaired. */
     public boolean hasOpenDifferences() {

@@ -10,10 +10,10 @@ import io.nexus.cli.transfer.listing.ListingRow.Result;
 import io.nexus.cli.transfer.validation.KnownPool;
 import io.nexus.cluster.common.Remedy;
 import io.nexus.server.mapping.BngMapper;
+import io.nexus.statemachine.command.ListingStep;
 import io.nexus.statemachine.command.SegmentListingStep;
 import io.nexus.statemachine.model.RadiusAttribute;
 import java.io.IOException;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -26,6 +26,7 @@ public final class BngSyncRun {
     /**
      * The options of {@code nexus bng sync} that do not concern the source of the listing.
      *
+     * @param poolIds the pools and pool groups that the listing covers; empty for all pools of the address space
      * @param periodSeconds how often the BNG sends a table; 0 if the run does not opt it in
      */
     public record Options(
@@ -56,7 +57,8 @@ public final class BngSyncRun {
     /** Blocks until the listing has been read, compared and, if the options say so, applied. */
     public BngSyncResult run(IntSupplier ageSeconds, ListingReader reader) throws IOException, InterruptedException {
         ListingClient.PoolList known = client.pools(options.space());
-        List<KnownPool> pools = inOneSpace(known.pools());
+        Set<String> named = client.resolve(options.poolIds(), options.space());
+        List<KnownPool> pools = inOneSpace(known.pools(), named);
         ListingRequest.Builder request = ListingRequest.newBuilder()
                 .setBng(options.bng())
                 .setSpace(pools.get(0).space());
@@ -66,11 +68,11 @@ public final class BngSyncRun {
         // gained since.
         request.setToken(survey.getToken()).setAgeSeconds(Math.max(ageSeconds.getAsInt(), known.ageSeconds()));
         SessionListing listing = reader.read();
-        Set<String> named = new HashSet<>(options.poolIds());
         Set<String> used = Set.copyOf(survey.getUsedPoolIdsList());
         return client.inTurn(() -> {
             List<PoolListing> visited = pools.stream()
-                    .filter(pool -> named.contains(pool.id()) || used.contains(pool.id()) || listing.concerns(pool))
+                    .filter(pool ->
+                            options.poolIds().contains(pool.id()) || used.contains(pool.id()) || listing.concerns(pool))
                     .map(pool -> new PoolListing(client, pool, request.build()))
                     .toList();
             Set<String> selected =
@@ -80,15 +82,21 @@ public final class BngSyncRun {
             BngSyncResult result = judgeAndApply(
                     comparison,
                     survey.getOptedIn(),
-                    known.learning().stream().filter(selected::contains).collect(Collectors.toSet()));
-            if (options.periodSeconds() != 0 && !result.isRefused() && named.isEmpty() && !used.containsAll(selected)) {
-                countInIdlePools(comparison, request);
+                    known.learning().stream().filter(selected::contains).collect(Collectors.toSet()),
+                    IgnoredAddresses.find(
+                            listing, visited.stream().map(pool -> pool.pool).toList(), selected, pools));
+            List<String> idle = selected.stream()
+                    .filter(id -> !used.contains(id) && !options.poolIds().contains(id))
+                    .toList();
+            if (options.periodSeconds() != 0 && !result.isRefused() && !idle.isEmpty()) {
+                countInIdlePools(comparison, request, idle);
             }
             return result;
         });
     }
 
-    private BngSyncResult judgeAndApply(ListingComparison comparison, boolean isOptedIn, Set<String> learning) {
+    private BngSyncResult judgeAndApply(
+            ListingComparison comparison, boolean isOptedIn, Set<String> learning, IgnoredAddresses ignored) {
         boolean isIdle = options.periodSeconds() != 0 && comparison.rows().isEmpty();
         if (!isOptedIn && !options.isForced()) {
             List<BngStatus> found = client.bngsCalled(options.bng());
@@ -106,27 +114,35 @@ public final class BngSyncRun {
             }
         }
         return new BngSyncResult(
-                comparison.rows(), doubts, isRefused, learning, comparison.usedPools(), comparison.omittedPools());
+                comparison.rows(),
+                doubts,
+                isRefused,
+                learning,
+                comparison.usedPools(),
+                comparison.omittedPools(),
+                ignored);
     }
 
     /** A pool expects the tables of a BNG that has nothing in it too, so that the promise holds from that BNG's first login. */
-    private void countInIdlePools(ListingComparison comparison, ListingRequest.Builder request) {
+    private void countInIdlePools(ListingComparison comparison, ListingRequest.Builder request, List<String> idle) {
         Stream.of(RadiusAttribute.values())
                 .filter(comparison::shows)
                 .forEach(kind -> request.addRadiusAttributes(kind.text()));
-        client.apply(request.setStep(SegmentListingStep.COUNT_IDLE).setPeriodSeconds(options.periodSeconds()));
+        request.setStep(SegmentListingStep.COUNT_IDLE).setPeriodSeconds(options.periodSeconds());
+        if (options.poolIds().isEmpty()) {
+            client.apply(request);
+            return;
+        }
+        // Even with the longest ids, a page fits the limit on a request.
+        for (int from = 0; from < idle.size(); from += ListingStep.ENTRIES_MAX) {
+            client.apply(request.clone()
+                    .addAllPoolIds(idle.subList(from, Math.min(idle.size(), from + ListingStep.ENTRIES_MAX))));
+        }
     }
 
-    private List<KnownPool> inOneSpace(List<KnownPool> pools) {
-        for (String id : options.poolIds()) {
-            if (pools.stream().noneMatch(pool -> pool.id().equals(id))) {
-                throw new CommandException(
-                        ExitCode.NOT_FOUND,
-                        "There is no pool " + TerminalText.quote(id) + ". For a pool group, name its pools.");
-            }
-        }
+    private static List<KnownPool> inOneSpace(List<KnownPool> pools, Set<String> named) {
         List<String> spaces = pools.stream()
-                .filter(pool -> options.poolIds().isEmpty() || options.poolIds().contains(pool.id()))
+                .filter(pool -> named.isEmpty() || named.contains(pool.id()))
                 .map(KnownPool::space)
                 .distinct()
                 .sorted()

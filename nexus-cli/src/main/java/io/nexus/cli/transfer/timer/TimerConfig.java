@@ -15,7 +15,7 @@ public record TimerConfig(Duration period, List<Bng> bngs) {
     /**
      * One BNG, and the command that prints its sessions.
      *
-     * @param poolIds the pools that the listing covers; empty for all pools of the address space
+     * @param poolIds the pools and pool groups that the listing covers; empty for all pools of the address space
      * @param space empty if the pools or the cluster leave no choice
      * @param endText the text with which a whole listing ends; empty if the command's exit code decides
      */

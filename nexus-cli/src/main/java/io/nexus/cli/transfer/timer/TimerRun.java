@@ -4,6 +4,7 @@ import io.nexus.api.client.ClientSecurity;
 import io.nexus.api.client.ClientSettings;
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.NexusClientException;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.transfer.listing.BngSyncResult;
 import io.nexus.cli.transfer.listing.BngSyncRun;
@@ -15,9 +16,12 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
@@ -63,20 +67,26 @@ public final class TimerRun {
         });
         try (NexusClient client = new NexusClient(settings)) {
             ListingClient listings = new ListingClient(client);
-            CompletionService<BngSyncResult> finished = new ExecutorCompletionService<>(threads);
-            IdentityHashMap<Future<BngSyncResult>, Bng> running = new IdentityHashMap<>();
+            List<CompletableFuture<Void>> reports = new ArrayList<>();
+            CompletionService<BngOutcome> finished = new ExecutorCompletionService<>(threads);
+            IdentityHashMap<Future<BngOutcome>, Bng> running = new IdentityHashMap<>();
             config.bngs().forEach(bng -> running.put(finished.submit(() -> syncWithRetry(listings, bng)), bng));
             while (!running.isEmpty()) {
-                Future<BngSyncResult> next = finished.poll(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
-                Future<BngSyncResult> reported =
+                Future<BngOutcome> next = finished.poll(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+                Future<BngOutcome> reported =
                         next != null ? next : running.keySet().iterator().next();
                 Bng bng = running.remove(reported);
                 if (bng != null) { // otherwise it has finished after it was reported as late
                     BngOutcome outcome = next != null ? outcome(bng, next) : BngOutcome.late(bng, limit);
                     outcomes.add(outcome);
                     listener.accept(outcome);
+                    if (outcome.isFailure()) {
+                        reports.add(listings.reportFailure(options(bng), outcome.failure()));
+                    }
                 }
             }
+            threads.shutdownNow(); // a late BNG must not go on while the reports are awaited
+            ListingClient.awaitReports(reports);
         } finally {
             threads.shutdownNow();
             threads.awaitTermination(STOP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
@@ -84,16 +94,16 @@ public final class TimerRun {
         return outcomes;
     }
 
-    private static BngOutcome outcome(Bng bng, Future<BngSyncResult> finished) throws InterruptedException {
+    private static BngOutcome outcome(Bng bng, Future<BngOutcome> finished) throws InterruptedException {
         try {
-            return BngOutcome.of(bng, finished.get());
+            return finished.get();
         } catch (ExecutionException e) {
             return BngOutcome.failed(bng, Objects.requireNonNullElse(e.getCause(), e));
         }
     }
 
     /** The client retries each call. If one still fails for a passing reason, the run begins once more, with a new listing. */
-    private BngSyncResult syncWithRetry(ListingClient client, Bng bng) throws IOException, InterruptedException {
+    private BngOutcome syncWithRetry(ListingClient client, Bng bng) throws IOException, InterruptedException {
         try {
             return sync(client, bng);
         } catch (NexusClientException e) {
@@ -105,14 +115,40 @@ public final class TimerRun {
         }
     }
 
-    private BngSyncResult sync(ListingClient client, Bng bng) throws IOException, InterruptedException {
-        BngSyncRun.Options options =
-                new BngSyncRun.Options(bng.name(), bng.poolIds(), bng.space(), true, true, false, (int)
-                        config.period().toSeconds());
+    private BngSyncRun.Options options(Bng bng) {
+        return new BngSyncRun.Options(bng.name(), bng.poolIds(), bng.space(), true, true, false, (int)
+                config.period().toSeconds());
+    }
+
+    /** Returns the pools of the BNG's other entries. The file's check cannot see whether a pool group makes two entries overlap. */
+    private Set<String> poolsOfOtherEntries(ListingClient client, Bng bng) {
+        Set<String> others = new HashSet<>();
+        for (Bng other : config.bngs()) {
+            if (other.name().equals(bng.name()) && !other.equals(bng)) {
+                for (String name : other.poolIds()) {
+                    others.addAll(client.poolsCalled(name, other.space()));
+                }
+            }
+        }
+        List<String> shared = client.resolve(bng.poolIds(), bng.space()).stream()
+                .filter(others::contains)
+                .toList();
+        if (!shared.isEmpty()) {
+            throw new CommandException(
+                    ExitCode.USAGE,
+                    "Another entry of this BNG also covers " + String.join(", ", shared)
+                            + ". Give the entries different pools, because each listing would otherwise end the sessions of the other.");
+        }
+        return others;
+    }
+
+    private BngOutcome sync(ListingClient client, Bng bng) throws IOException, InterruptedException {
+        Set<String> ofOtherEntries = poolsOfOtherEntries(client, bng);
         ListingCommand command =
                 ListingCommand.unattended(bng.command(), bng.commandTimeout().toSeconds(), bng.endText());
         // Only a run that applies nothing gives warnings.
-        return new BngSyncRun(client, options, warning -> {})
+        BngSyncResult result = new BngSyncRun(client, options(bng), warning -> {})
                 .run(() -> 0, () -> new SessionListing(new ByteArrayInputStream(command.run())));
+        return BngOutcome.of(bng, result, ofOtherEntries);
     }
 }

@@ -4,7 +4,7 @@ import io.nexus.statemachine.model.Parsed;
 import org.jspecify.annotations.Nullable;
 
 /** Reports an invalid cell. It carries no stack trace. */
-final class InvalidCellException extends RuntimeException {
+public final class InvalidCellException extends RuntimeException {
     private final String field;
     private final boolean needsOption;
 

@@ -23,6 +23,7 @@ import io.nexus.statemachine.rows.ReservationRow;
 import io.nexus.statemachine.rows.ReuseWaitRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.SyncRow;
+import io.nexus.statemachine.rows.TableFailureRow;
 import io.nexus.statemachine.rows.UnitRow;
 import io.nexus.statemachine.storage.Rows;
 import java.util.NavigableMap;
@@ -44,6 +45,7 @@ public final class SegmentState {
     public final ExpiryGuard guard = new ExpiryGuard(pools, expiry);
     public final CrowdedNames crowds = new CrowdedNames(pools);
     public final IdleOptIns idleOptIns = new IdleOptIns();
+    public final TableFailures tableFailures = new TableFailures();
     public final RecentCommands recent = new RecentCommands();
 
     public final RestartQueue restarts = new RestartQueue();
@@ -76,6 +78,7 @@ public final class SegmentState {
         poolsWithLosses.clear();
         synchronizing.clear();
         idleOptIns.clear();
+        tableFailures.clear();
     }
 
     /** Rebuilds the state from the stored rows. Call {@link #clear} first. */
@@ -124,6 +127,7 @@ public final class SegmentState {
                 poolOf(key).optedIn().put(row.label(), row);
             }
             case RowKeys.IDLE_OPT_INS -> idleOptIns.put(IdleOptInsRow.decode(value));
+            case RowKeys.TABLE_FAILURE -> tableFailures.load(TableFailureRow.decode(value));
             case RowKeys.REUSE_WAIT -> poolOf(key).putWait(RowKeys.unit(key), ReuseWaitRow.decode(value));
             case RowKeys.SYNC -> {
                 SyncRow row = SyncRow.decode(value);

@@ -11,12 +11,25 @@ import io.nexus.statemachine.command.SegmentListingStep;
 import io.nexus.statemachine.model.ListingMark;
 import io.nexus.statemachine.model.TableToken;
 import io.nexus.statemachine.rows.OptInRow;
+import io.nexus.statemachine.rows.TableFailureRow;
 import java.util.List;
 
 /** Applies a {@link SegmentListingStep}. It reads no stored row, so a pool in which the BNG has nothing costs very little. */
 record SegmentListingHandler(SegmentState state, SessionTables tables) {
     /** Applies the step, given the token that a survey would return now. */
     Outcome apply(SegmentListingStep step, TableToken current) {
+        if (step instanceof SegmentListingStep.NoteFailure note) {
+            state.tableFailures.add(
+                    new TableFailureRow(
+                            note.label(),
+                            note.instance(),
+                            note.tenant(),
+                            note.periodMillis(),
+                            tables.transaction().clockMillis(),
+                            note.reason()),
+                    tables.rows());
+            return Outcome.Accepted.CHANGED;
+        }
         return step instanceof SegmentListingStep.Survey survey
                 ? survey(survey, current)
                 : countIdle((SegmentListingStep.CountIdle) step, current);

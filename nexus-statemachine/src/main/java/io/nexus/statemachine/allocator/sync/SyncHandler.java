@@ -195,6 +195,11 @@ public final class SyncHandler {
         if (command instanceof SyncCommand.Call call) {
             return call(commandId, call);
         } else if (command instanceof ListingStep step) {
+            if (step.action() == ListingStep.Action.OPT_OUT) {
+                state.tableFailures.removeIf(
+                        row -> row.instance() == step.instance() && row.label().equals(step.label()),
+                        transaction.tables().rows());
+            }
             PoolState pool = state.pools.get(step.instance());
             if (pool == null) {
                 return Rejections.unknownPool(step.instance());

@@ -13,9 +13,12 @@ import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.UnitRange;
 import io.nexus.statemachine.rows.AwaitedTablesRow;
 import io.nexus.statemachine.rows.BngRow;
+import io.nexus.statemachine.rows.IdleOptInsRow;
 import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.OptInRow;
 import io.nexus.statemachine.rows.ReservationRow;
+import io.nexus.statemachine.rows.TableFailureRow;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -107,8 +110,21 @@ record ScopedPoolDirectory(PoolDirectory directory, Scope scope) implements Pool
     }
 
     @Override
-    public List<OptInRow> optedIn(int instance) {
-        return byInstance(instance) == null ? List.of() : directory.optedIn(instance);
+    public List<OptInRow> ownOptIns(int instance) {
+        return byInstance(instance) == null ? List.of() : directory.ownOptIns(instance);
+    }
+
+    @Override
+    public Collection<IdleOptInsRow> idleOptIns(int segment) {
+        return directory.idleOptIns(segment);
+    }
+
+    @Override
+    public List<TableFailureRow> tableFailures() {
+        long tenant = scope.tenant();
+        return directory.tableFailures().stream()
+                .filter(row -> row.tenant() == tenant)
+                .toList();
     }
 
     @Override

@@ -22,15 +22,15 @@ final class BngMetrics {
 
     private final Meters meters;
     private final Supplier<List<BngStatus>> survey;
-    private final Supplier<List<OverdueTables>> overdue;
+    private final Supplier<List<String>> overdue;
 
-    private BngMetrics(Meters meters, Supplier<List<BngStatus>> survey, Supplier<List<OverdueTables>> overdue) {
+    private BngMetrics(Meters meters, Supplier<List<BngStatus>> survey, Supplier<List<String>> overdue) {
         this.overdue = overdue;
         this.meters = meters;
         this.survey = survey;
     }
 
-    static void register(Meters meters, Supplier<List<BngStatus>> survey, Supplier<List<OverdueTables>> overdue) {
+    static void register(Meters meters, Supplier<List<BngStatus>> survey, Supplier<List<String>> overdue) {
         new BngMetrics(meters, survey, overdue).registerAll();
     }
 
@@ -61,7 +61,7 @@ final class BngMetrics {
     /** An opted-in BNG may have no session, and then is not in the survey. Its series therefore has only its label. */
     private Map<Bng, Double> overdueTables() {
         Map<Bng, Double> values = values(bng -> bng.sync().isTableOverdue() ? 1 : 0, Math::max);
-        overdue.get().stream().limit(SERIES_MAX).forEach(bng -> values.put(Bng.named(bng.label()), 1.0));
+        overdue.get().stream().limit(SERIES_MAX).forEach(label -> values.put(Bng.named(label), 1.0));
         return values;
     }
 

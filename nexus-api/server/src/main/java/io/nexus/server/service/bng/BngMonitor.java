@@ -37,7 +37,7 @@ public final class BngMonitor implements AutoCloseable {
     private final ScheduledExecutorService scheduler =
             Threads.named("bng-monitor").scheduler();
     private volatile List<BngStatus> bngs = List.of();
-    private volatile List<OverdueTables> overdueTables = List.of();
+    private volatile List<String> labelsWithMissingTables = List.of();
     private volatile boolean isExpirySuspended;
     private volatile Map<String, Long> silentLeasesByPool = Map.of();
 
@@ -46,7 +46,7 @@ public final class BngMonitor implements AutoCloseable {
         this.isRunning = isRunning;
         this.queries = queries;
         this.directory = directory;
-        BngMetrics.register(meters, () -> bngs, () -> overdueTables);
+        BngMetrics.register(meters, () -> bngs, () -> labelsWithMissingTables);
         meters.family(MetricNames.EXPIRY_SUSPENDED, samples -> samples.add(isExpirySuspended ? 1 : 0));
     }
 
@@ -73,7 +73,7 @@ public final class BngMonitor implements AutoCloseable {
                 .flatMap(bng -> bng.pools().stream())
                 .collect(Collectors.toMap(part -> part.pool().spec().id(), BngStatus.InPool::leases, Long::sum));
         bngs.forEach(bng -> logChange(before.find(bng), bng));
-        overdueTables = queries.overdueTables(directory);
+        labelsWithMissingTables = queries.labelsWithMissingTables(directory);
         isExpirySuspended = queries.isExpirySuspended(bngs);
     }
 

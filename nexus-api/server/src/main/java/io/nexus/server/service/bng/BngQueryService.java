@@ -171,7 +171,13 @@ public final class BngQueryService {
                 });
     }
 
-    List<OverdueTables> overdueTables(PoolDirectory directory) {
-        return OverdueTables.find(directory, clock.millis());
+    /** Returns the labels of the RADIUS BNGs whose tables are overdue, fail from the start, or leave out a pool with their sessions. */
+    List<String> labelsWithMissingTables(PoolDirectory directory) {
+        Map<String, TableSender> senders = TableSender.all(directory, clock.millis());
+        return Stream.concat(
+                        OverdueTables.find(senders.values(), clock.millis()).stream()
+                                .map(OverdueTables::label),
+                        PoolsWithoutTables.find(directory, senders).stream().map(PoolsWithoutTables::label))
+                .toList();
     }
 }

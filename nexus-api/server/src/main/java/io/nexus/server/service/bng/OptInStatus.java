@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Tells for which tables of its opted-in RADIUS BNGs one pool is waiting. It mirrors the rules of {@link SessionTables} for display, but
  * ignores clock steps, which only the state machine knows. Reads only memory.
  *
+ * @param bngs the BNGs that have used the pool, and possibly others. It has all opted-in BNGs only while the pool learns, because only
+ *     then does the pool wait for the others
  * @param waiting the addresses without a lease that go to no other subscriber until tables have shown that they are unused
  * @param learning null if the pool has never lost writes
  */
@@ -24,10 +26,22 @@ public record OptInStatus(
         boolean isRestoring) {
 
     public static OptInStatus of(PoolEntry pool, PoolDirectory pools) {
+        LearningRow learning = pools.learning(pool.instance());
+        return learning != null && learning.phase() == LearningRow.Phase.LEARNING
+                ? of(pool, pools, pools.optedIn(pool.instance()))
+                : withoutIdleBngs(pool, pools);
+    }
+
+    /** Has only the pool's own rows even while it learns, so the result cannot tell which BNGs the pool awaits after a loss. */
+    static OptInStatus withoutIdleBngs(PoolEntry pool, PoolDirectory pools) {
+        return of(pool, pools, pools.ownOptIns(pool.instance()));
+    }
+
+    private static OptInStatus of(PoolEntry pool, PoolDirectory pools, List<OptInRow> bngs) {
         PoolDirectory.PoolUsage usage = pools.usage(pool.instance());
         return new OptInStatus(
                 pool,
-                pools.optedIn(pool.instance()),
+                bngs,
                 usage == null ? 0 : usage.waiting(),
                 pools.learning(pool.instance()),
                 pools.isRestoring(pool));

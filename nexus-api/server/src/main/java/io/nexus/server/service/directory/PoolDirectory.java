@@ -13,12 +13,18 @@ import io.nexus.statemachine.model.UnitRange;
 import io.nexus.statemachine.rows.AwaitedTablesRow;
 import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.BngRow;
+import io.nexus.statemachine.rows.IdleOptInsRow;
 import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.OptInRow;
 import io.nexus.statemachine.rows.ReservationRow;
+import io.nexus.statemachine.rows.TableFailureRow;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -129,8 +135,34 @@ public interface PoolDirectory {
         return AwaitedTablesRow.NONE;
     }
 
-    /** Returns the RADIUS BNGs that send regular tables to the pool, in the order of their labels. */
+    /**
+     * Returns the RADIUS BNGs that send regular tables to the pool, in the order of their labels. Every BNG may be opted in to every pool,
+     * so a caller that visits all pools uses {@link #ownOptIns} and {@link #idleOptIns} instead.
+     */
     default List<OptInRow> optedIn(int instance) {
+        PoolEntry pool = byInstance(instance);
+        Stream<OptInRow> idle = pool == null
+                ? Stream.empty()
+                : idleOptIns(pool.segment()).stream()
+                        .map(row -> row.in(instance))
+                        .filter(Objects::nonNull);
+        return Stream.concat(ownOptIns(instance).stream(), idle)
+                .sorted(Comparator.comparing(OptInRow::label))
+                .toList();
+    }
+
+    /** Returns the opt-ins for which the pool has its own rows, in the order of their labels. They include all BNGs that have used it. */
+    default List<OptInRow> ownOptIns(int instance) {
+        return List.of();
+    }
+
+    /** Returns the other opt-ins of a segment's pools. The rows also name pool instances that are outside the caller's scope. */
+    default Collection<IdleOptInsRow> idleOptIns(int segment) {
+        return List.of();
+    }
+
+    /** Returns the last failures of the BNGs' tables. A limited caller gets only those that a credential with its limits has reported. */
+    default List<TableFailureRow> tableFailures() {
         return List.of();
     }
 

@@ -22,17 +22,20 @@ import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.CountersRow;
 import io.nexus.statemachine.rows.CutoffsRow;
+import io.nexus.statemachine.rows.IdleOptInsRow;
 import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.OptInRow;
 import io.nexus.statemachine.rows.PoolRow;
 import io.nexus.statemachine.rows.ReservationRow;
 import io.nexus.statemachine.rows.RestorationRow;
 import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.rows.TableFailureRow;
 import io.nexus.statemachine.rows.UnitRow;
 import io.nexus.statemachine.storage.NodeStore;
 import io.nexus.statemachine.storage.SegmentStore;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +68,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
             RowKeys.AWAITED_TABLES,
             RowKeys.OPT_IN,
             RowKeys.IDLE_OPT_INS,
+            RowKeys.TABLE_FAILURE,
             RowKeys.SYNC,
             RowKeys.RESERVATION,
             RowKeys.BLOCK_SUMMARY);
@@ -87,7 +91,6 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
 
     private final Map<Integer, LearningRow> learning = new ConcurrentHashMap<>();
     private final Map<Integer, AwaitedTablesRow> awaitedTables = new ConcurrentHashMap<>();
-    /** By pool instance, and then by row key. */
     private final OptInDirectory optIns = new OptInDirectory();
 
     private final UnplacedDirectory unplaced = new UnplacedDirectory();
@@ -270,9 +273,18 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     }
 
     @Override
-    public List<OptInRow> optedIn(int instance) {
-        OpenedPool pool = opened.get(instance);
-        return pool == null ? List.of() : optIns.of(pool.pool());
+    public List<OptInRow> ownOptIns(int instance) {
+        return optIns.own(instance);
+    }
+
+    @Override
+    public Collection<IdleOptInsRow> idleOptIns(int segment) {
+        return optIns.idle(segment);
+    }
+
+    @Override
+    public List<TableFailureRow> tableFailures() {
+        return optIns.failures();
     }
 
     @Override
@@ -361,6 +373,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
                     || kind == RowKeys.AWAITED_TABLES
                     || kind == RowKeys.OPT_IN
                     || kind == RowKeys.IDLE_OPT_INS
+                    || kind == RowKeys.TABLE_FAILURE
                     || kind == RowKeys.SYNC
                     || kind == RowKeys.BNG
                     || kind == RowKeys.RESERVATION
@@ -479,7 +492,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
                 case RowKeys.AWAITED_TABLES ->
                     awaitedTables.compute(
                             instance, (same, before) -> value == null ? null : AwaitedTablesRow.decode(value));
-                case RowKeys.OPT_IN, RowKeys.IDLE_OPT_INS -> optIns.apply(segment, key, value);
+                case RowKeys.OPT_IN, RowKeys.IDLE_OPT_INS, RowKeys.TABLE_FAILURE -> optIns.apply(segment, key, value);
                 case RowKeys.SYNC -> unplaced.apply(segment, key, value);
                 case RowKeys.RESERVATION -> reservations.apply(key, value);
                 case RowKeys.BNG -> bngs.apply(key, value);

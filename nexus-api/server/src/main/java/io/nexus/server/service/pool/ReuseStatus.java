@@ -53,7 +53,9 @@ final class ReuseStatus {
         List<BngRow> radius = pools.bngsIn(pool.instance()).stream()
                 .filter(row -> !row.bng().isOnApi())
                 .toList();
-        if (radius.isEmpty() && status.bngs().isEmpty()) {
+        if (radius.isEmpty()
+                && status.bngs().isEmpty()
+                && pools.idleOptIns(pool.segment()).stream().allMatch(row -> row.in(pool.instance()) == null)) {
             return null;
         }
         List<String> obstacles = obstacles(status, radius, scope);
@@ -65,8 +67,10 @@ final class ReuseStatus {
                 .addAllObstacles(obstacles)
                 .setWaiting(status.waiting())
                 .setWaitingSummary(status.waiting() == 0 ? "" : status.describeWaiting(scope.isUnlimited()) + ".");
-        status.bngs().stream()
-                .filter(bng -> (showsIdleBngs && scope.isUnlimited()) || bng.usesPool())
+        List<OptInRow> shown = showsIdleBngs && scope.isUnlimited()
+                ? pools.optedIn(pool.instance())
+                : status.bngs().stream().filter(OptInRow::usesPool).toList();
+        shown.stream()
                 .sorted(Comparator.comparing(bng -> !bng.usesPool()))
                 .limit(LISTED_MAX)
                 .forEach(bng -> reuse.addBngs(OptedInBng.newBuilder()

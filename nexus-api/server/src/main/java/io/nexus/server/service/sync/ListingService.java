@@ -60,6 +60,9 @@ public final class ListingService {
     public CompletableFuture<ListingResponse> apply(ListingRequest request, CallContext context) {
         return Futures.guarded(() -> {
             String label = validLabel(request, context);
+            if (request.getStep().equals(SegmentListingStep.NOTE_FAILURE)) {
+                return spaces.noteFailure(request, label, context);
+            }
             return request.getStep().equals(SegmentListingStep.COUNT_IDLE)
                     ? identify(label, Action.COUNT_TABLE, context)
                             .thenCompose(bng -> spaces.countIdle(request, label, bng, context))
@@ -82,7 +85,9 @@ public final class ListingService {
         long period = Integer.toUnsignedLong(request.getPeriodSeconds());
         RequestValidator.throwIfInvalid(
                 "period_seconds",
-                (period != 0 || request.getStep().equals(SegmentListingStep.COUNT_IDLE))
+                (period != 0
+                                        || Set.of(SegmentListingStep.COUNT_IDLE, SegmentListingStep.NOTE_FAILURE)
+                                                .contains(request.getStep()))
                                 && (period < ListingStep.PERIOD_SECONDS_MIN || period > ListingStep.PERIOD_SECONDS_MAX)
                         ? "The period must be between 10 seconds and a day."
                         : null);
@@ -99,8 +104,14 @@ public final class ListingService {
                         .exception());
         return context.resolvePool("pool_id", RequestValidator.pool("pool_id", request.getPoolId()))
                 .thenCompose(pool -> {
+                    // An opt-out also removes the failure of a BNG that was never opted in, and must report that as a
+                    // success.
                     boolean wasOptedIn = context.directory().optedIn(pool.instance()).stream()
-                            .anyMatch(row -> row.isCalled(label));
+                                    .anyMatch(row -> row.isCalled(label))
+                            || (action == Action.OPT_OUT
+                                    && context.directory().tableFailures().stream()
+                                            .anyMatch(row -> row.instance() == pool.instance()
+                                                    && row.label().equals(label)));
                     return identify(label, action, context)
                             .thenCompose(bng -> router.submit(
                                     pool.segment(),

@@ -18,10 +18,13 @@ import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.RadiusAttribute;
 import io.nexus.statemachine.model.TableToken;
+import io.nexus.statemachine.rows.TableFailureRow;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -111,13 +114,36 @@ record SpaceListingService(CommandRouter router) {
                 .thenApply(outcomes -> ListingResponse.getDefaultInstance());
     }
 
+    /**
+     * Stores the failure with one pool, which need not be the named one, because a wrong pool id may be the very reason. Below feature
+     * level 6, the cluster cannot store it, and the step does nothing.
+     */
+    CompletableFuture<ListingResponse> noteFailure(ListingRequest request, String label, CallContext context) {
+        Optional<PoolEntry> pool = context.directory().all().stream()
+                .min(Comparator.comparing((PoolEntry each) -> !each.spec().id().equals(request.getPoolId()))
+                        .thenComparing(each -> !each.spec().space().equals(request.getSpace()))
+                        .thenComparingInt(PoolEntry::instance));
+        if (pool.isEmpty() || router.featureLevel() < FeatureLevel.LEVEL_6) {
+            return CompletableFuture.completedFuture(ListingResponse.getDefaultInstance());
+        }
+        Command note = new SegmentListingStep.NoteFailure(
+                label,
+                pool.get().instance(),
+                context.scope().tenant(),
+                TimeUnit.SECONDS.toMillis(request.getPeriodSeconds()),
+                TableFailureRow.reasonOf(request.getFailure()));
+        return submit(pool.get().segment(), note, context).thenApply(outcome -> ListingResponse.getDefaultInstance());
+    }
+
     private static <T> CompletableFuture<List<T>> inEachSegment(
             ListingRequest request,
             CallContext context,
             BiFunction<Integer, List<PoolEntry>, CompletableFuture<T>> step) {
         String space = RequestValidator.space(request.getSpace());
+        Set<String> named = Set.copyOf(request.getPoolIdsList());
         return Futures.all(context.directory().all().stream()
                 .filter(pool -> pool.spec().space().equals(space))
+                .filter(pool -> named.isEmpty() || named.contains(pool.spec().id()))
                 .collect(Collectors.groupingBy(PoolEntry::segment, TreeMap::new, Collectors.toList()))
                 .entrySet()
                 .stream()

@@ -35,9 +35,10 @@ public final class BngEndpoint extends BngServiceGrpc.BngServiceImplBase {
     public void listBngs(ListBngsRequest request, StreamObserver<ListBngsResponse> observer) {
         UnaryCalls.respond(
                 observer,
-                context ->
-                        bngs.list(request.getNameOrAddress(), ProtoMapper.freshness(request.getConsistency()), context),
-                BngMapper::response);
+                context -> bngs.list(
+                                request.getNameOrAddress(), ProtoMapper.freshness(request.getConsistency()), context)
+                        .thenApply(listing -> BngMapper.response(listing, request.getNameOrAddress(), context)),
+                response -> response);
     }
 
     @Override

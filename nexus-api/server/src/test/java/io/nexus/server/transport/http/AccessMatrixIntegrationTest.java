@@ -208,7 +208,8 @@ class AccessMatrixIntegrationTest {
 
     private static boolean mayCall(String role, String operation) {
         return role.equals("listing")
-                ? OPEN.contains(operation) || operation.matches(".*/(ListPools|ListBngs|CompareListing|ApplyListing)")
+                ? OPEN.contains(operation)
+                        || operation.matches(".*/(ListPools|ListGroups|ListBngs|CompareListing|ApplyListing)")
                 : rolesOf(operation).contains(role);
     }
 

@@ -3,6 +3,7 @@ package io.nexus.server.transport.http.route;
 import io.nexus.server.mapping.BngMapper;
 import io.nexus.server.mapping.ProtoJson;
 import io.nexus.server.radius.report.RadiusReportService;
+import io.nexus.server.service.access.CallContext;
 import io.nexus.server.service.bng.BngQueryService;
 import java.time.temporal.ChronoUnit;
 
@@ -28,11 +29,11 @@ public final class BngRoutes {
     }
 
     private void list(Exchange exchange) {
-        exchange.respond(
-                bngs.list(exchange.queryOrEmpty("name_or_address"), exchange.freshness(), exchange.context()),
-                listing -> {
-                    exchange.asOf(listing.asOf());
-                    exchange.json(200, ProtoJson.of(BngMapper.response(listing)));
-                });
+        String name = exchange.queryOrEmpty("name_or_address");
+        CallContext context = exchange.context();
+        exchange.respond(bngs.list(name, exchange.freshness(), context), listing -> {
+            exchange.asOf(listing.asOf());
+            exchange.json(200, ProtoJson.of(BngMapper.response(listing, name, context)));
+        });
     }
 }
