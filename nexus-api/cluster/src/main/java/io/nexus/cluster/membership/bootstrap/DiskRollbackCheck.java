@@ -59,13 +59,10 @@ record DiskRollbackCheck(
     }
 
     /**
-     * Returns the peers' refusals of this node's source address, unless a peer has replied. A restarted pod is refused
-     * until DNS has its new address, and would otherwise start unchecked although its peers are running.
+     * Returns the peers' refusals of this node's source address. A restarted pod is refused until DNS has its new address.
+     * A peer that refuses it may be the only one with an intact disk, so the replies of the others do not suffice.
      */
     static List<String> reasonsToRepeat(Map<String, CallResult<HelloReply>> results) {
-        if (results.values().stream().anyMatch(result -> result.reply() != null)) {
-            return List.of();
-        }
         return results.entrySet().stream()
                 .filter(result -> result.getValue().failure().contains(PlaintextCallerCheck.MEMBER_AT_UNKNOWN_ADDRESS))
                 .map(result -> "peer " + result.getKey() + " refuses this node: "

@@ -153,7 +153,7 @@ class PlaintextCallerCheckTest {
     }
 
     @Test
-    void restartingMemberThatDnsDoesNotKnowYet_repeatsItsRollbackCheck_untilAPeerReplies() {
+    void restartingMemberThatDnsDoesNotKnowYet_repeatsItsRollbackCheck_whileAnyPeerRefusesIt() {
         formCluster();
         InetAddress source = InetAddresses.forString(STRANGER);
         CallResult<HelloReply> refused =
@@ -168,7 +168,7 @@ class PlaintextCallerCheckTest {
                 .asString()
                 .contains(STRANGER, "NEXUS_AUTH=off");
         assertThat(DiskRollbackCheck.reasonsToRepeat(Map.of("a", refused, "b", replied)))
-                .isEmpty();
+                .hasSize(1);
         assertThat(DiskRollbackCheck.reasonsToRepeat(Map.of("a", removed, "b", down)))
                 .isEmpty();
     }
