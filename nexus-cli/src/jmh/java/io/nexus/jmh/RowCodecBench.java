@@ -5,6 +5,7 @@ import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.Stage;
+import io.nexus.statemachine.rows.AddressChoice;
 import io.nexus.statemachine.rows.AllocationRow;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -37,7 +38,7 @@ public class RowCodecBench {
             START_MILLIS,
             3_599_000,
             LeaseUsage.NONE,
-            false);
+            AddressChoice.UNRECORDED);
     private final byte[] bytes = row.encode();
 
     @Benchmark

@@ -6,6 +6,7 @@ import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.Stage;
+import io.nexus.statemachine.rows.AddressChoice;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.CutoffsRow;
 import io.nexus.statemachine.rows.NexusIndexRule;
@@ -108,7 +109,7 @@ public class StoreBench {
                             START_MILLIS,
                             0,
                             LeaseUsage.NONE,
-                            false)
+                            AddressChoice.UNRECORDED)
                     .encode();
             updates.add(new RowUpdate(RowKeys.allocation(1, unit), null, row));
         }

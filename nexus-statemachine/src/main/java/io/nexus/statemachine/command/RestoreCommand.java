@@ -57,7 +57,7 @@ public sealed interface RestoreCommand extends Command.Extension {
         private static final int ROW_VERSION_WITH_SESSIONS = 5;
         private static final int ROW_VERSION_WITH_DISPLACED = 7;
         private static final int ROW_VERSION_WITH_CLAIMS = 9;
-        private static final int ROW_VERSION_NAMED = 10;
+        private static final int ROW_VERSION_WITH_CHOICE = 10;
 
         public RestoreRows {
             rows = List.copyOf(rows);
@@ -85,7 +85,7 @@ public sealed interface RestoreCommand extends Command.Extension {
                     version = Math.max(version, value[0]);
                 }
             }
-            if (version == ROW_VERSION_NAMED) {
+            if (version == ROW_VERSION_WITH_CHOICE) {
                 return FeatureLevel.LEVEL_6;
             }
             if (hasOptIn) {

@@ -39,7 +39,7 @@ import io.nexus.statemachine.model.Stage;
  * Times in ms. Version 3 is used after a move, version 4 if the last renewal left the deadline
  * unchanged. Version 5 has RADIUS sessions and needs feature level 1;
  * version 6 has the same layout, with the parts of the sessions that need level 2.
- * Version 9 appends the {@link ClaimsCodec claims}. Version 10 marks a named address, and appends | has claims: bool | [claims] |.
+ * Version 9 appends the {@link ClaimsCodec claims}. Version 10 appends | address was named: bool | has claims: bool | [claims] |.
  * </pre>
  *
  * @param generation always odd, because the allocation exists
@@ -51,8 +51,6 @@ import io.nexus.statemachine.model.Stage;
  * @param attachedAtMillis when the current attachment and MAC address began; allocatedAtMillis unless it moved
  * @param leaseMillis the lease time granted when the deadline was set; 0 if permanent
  * @param usage the access line and the RADIUS sessions that use it
- * @param isNamed an operator, an import or a client such as billing has named the address, so the pool did not choose it. Rows from
- *     before feature level 6 do not record this.
  */
 @SuppressWarnings("ArrayRecordComponent") // only tests compare the MAC by content
 public record AllocationRow(
@@ -71,7 +69,7 @@ public record AllocationRow(
         long attachedAtMillis,
         long leaseMillis,
         LeaseUsage usage,
-        boolean isNamed)
+        AddressChoice choice)
         implements UnitRow {
     static final int HAS_MAC = 0x04;
     static final int HAS_DUID = 0x08;
@@ -224,8 +222,8 @@ public record AllocationRow(
         if (version >= VERSION_SESSIONS) {
             LeaseUsageCodec.write(out, usage);
         }
-        if (version == VERSION_NAMED) {
-            out.bool(!claims().isNone());
+        if (version == VERSION_WITH_CHOICE) {
+            out.bool(choice == AddressChoice.NAMED).bool(!claims().isNone());
         }
         if (!claims().isNone()) {
             ClaimsCodec.write(out, this);
@@ -235,8 +233,8 @@ public record AllocationRow(
 
     /** Returns the lowest format version that can represent this row. */
     private int version() {
-        if (isNamed) {
-            return VERSION_NAMED;
+        if (choice != AddressChoice.UNRECORDED) {
+            return VERSION_WITH_CHOICE;
         }
         if (!claims().isNone()) {
             return VERSION_CLAIMS;
@@ -295,8 +293,10 @@ public record AllocationRow(
                 attachedAt,
                 lease,
                 usage,
-                version == VERSION_NAMED);
-        boolean hasClaims = version == VERSION_CLAIMS || (version == VERSION_NAMED && in.bool());
+                version != VERSION_WITH_CHOICE
+                        ? AddressChoice.UNRECORDED
+                        : in.bool() ? AddressChoice.NAMED : AddressChoice.PROVISIONED);
+        boolean hasClaims = version == VERSION_CLAIMS || (version == VERSION_WITH_CHOICE && in.bool());
         row = hasClaims ? row.withClaims(ClaimsCodec.read(in, row)) : row;
         in.end();
         return row;
@@ -304,7 +304,7 @@ public record AllocationRow(
 
     private static int version(ByteReader in) {
         int version = in.u8();
-        if (version < VERSION || version > VERSION_NAMED || version == VERSION_SUSPECT) {
+        if (version < VERSION || version > VERSION_WITH_CHOICE || version == VERSION_SUSPECT) {
             throw in.malformed("allocation row has unknown version " + version);
         }
         return version;

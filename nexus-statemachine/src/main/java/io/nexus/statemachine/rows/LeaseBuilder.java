@@ -25,7 +25,7 @@ public final class LeaseBuilder {
     private long attachedAtMillis;
     private long leaseMillis;
     private LeaseUsage usage = LeaseUsage.NONE;
-    private boolean isNamed;
+    private AddressChoice choice = AddressChoice.UNRECORDED;
 
     /** Begins an active lease that starts at this time, and has no device, attachment, sessions or deadline yet. */
     public LeaseBuilder(long id, Identity holder, int generation, long nowMillis) {
@@ -51,7 +51,7 @@ public final class LeaseBuilder {
         attachedAtMillis = row.attachedAtMillis();
         leaseMillis = row.leaseMillis();
         usage = row.usage();
-        isNamed = row.isNamed();
+        choice = row.choice();
     }
 
     public LeaseBuilder type(AllocType next) {
@@ -126,9 +126,8 @@ public final class LeaseBuilder {
         return this;
     }
 
-    /** Records that the request has named the address. Needs feature level 6. */
-    public LeaseBuilder named() {
-        isNamed = true;
+    public LeaseBuilder choice(AddressChoice next) {
+        choice = next;
         return this;
     }
 
@@ -149,6 +148,6 @@ public final class LeaseBuilder {
                 attachedAtMillis,
                 leaseMillis,
                 usage,
-                isNamed);
+                choice);
     }
 }

@@ -38,8 +38,8 @@ public sealed interface UnitRow permits AllocationRow, FormerRow {
     /** An allocation with claims. Needs feature level 4. */
     int VERSION_CLAIMS = 9;
 
-    /** An allocation whose request has named its address. Needs feature level 6. */
-    int VERSION_NAMED = 10;
+    /** An allocation with an {@link AddressChoice}. Needs feature level 6. */
+    int VERSION_WITH_CHOICE = 10;
 
     int TYPE_MASK = 0x03;
     int HAS_ATTACHMENT = 0x80;
@@ -102,7 +102,7 @@ public sealed interface UnitRow permits AllocationRow, FormerRow {
     private static ByteReader afterVersion(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();
-        if (version < VERSION || version > VERSION_NAMED) {
+        if (version < VERSION || version > VERSION_WITH_CHOICE) {
             throw in.malformed("unit row has unknown version " + version);
         }
         return in;

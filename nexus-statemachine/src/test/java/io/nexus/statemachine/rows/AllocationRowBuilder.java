@@ -72,6 +72,6 @@ public final class AllocationRowBuilder {
                 allocatedAtMillis,
                 leaseMillis,
                 LeaseUsage.NONE,
-                false);
+                AddressChoice.UNRECORDED);
     }
 }

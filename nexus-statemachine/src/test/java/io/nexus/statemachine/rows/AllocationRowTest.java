@@ -70,7 +70,7 @@ class AllocationRowTest {
                 NOW + 60_000,
                 given.leaseMillis(),
                 LeaseUsage.NONE,
-                false);
+                AddressChoice.UNRECORDED);
         assertThat(HexFormat.of().formatHex(moved.encode()))
                 .isEqualTo("03850d7375622d303030303030303031021b44113ab705626e672d3200"
                         + "0301c0c4070123456789abcdef80d8c1a28c34e0d40380dddb01e0d403");
@@ -99,7 +99,7 @@ class AllocationRowTest {
                 NOW,
                 3_600_000,
                 LeaseUsage.NONE,
-                false);
+                AddressChoice.UNRECORDED);
         assertThat(HexFormat.of().formatHex(kept.encode()))
                 .isEqualTo("04050d7375622d303030303030303031021b44113ab7"
                         + "0301c0c4070123456789abcdef80d8c1a28c34c0a907a088d80100" + "80dddb01");

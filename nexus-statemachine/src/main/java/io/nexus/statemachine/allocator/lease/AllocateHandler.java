@@ -26,6 +26,7 @@ import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.SplitMarks;
 import io.nexus.statemachine.model.Stage;
 import io.nexus.statemachine.model.StaticOrigin;
+import io.nexus.statemachine.rows.AddressChoice;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.LeaseBuilder;
@@ -269,7 +270,7 @@ public final class AllocateHandler {
                     row.usage().withImportState(LeaseUsage.ImportState.UNUSED), row.incarnation(), row.seq());
         }
         if (namesAddress(request)) {
-            row = new LeaseBuilder(row).named().build();
+            row = new LeaseBuilder(row).choice(AddressChoice.NAMED).build();
         }
         if (makesClaim) {
             row = transaction.claims().synchronize(LeaseClaims.claimed(row, transaction.clockMillis()));

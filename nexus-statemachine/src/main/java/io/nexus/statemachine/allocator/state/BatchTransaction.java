@@ -234,7 +234,10 @@ public final class BatchTransaction implements AutoCloseable {
     }
 
     /** Replaces the row of an allocation. If the attachment changes, the old one becomes a history entry. */
-    public void replace(UnitState unitState, AllocationRow row) {
+    public void replace(UnitState unitState, AllocationRow next) {
+        AllocationRow row = rules().vouchesAfterLostWrites()
+                ? unitState.pool().provisioned().keepingChoice(unitState.unit(), unitState.row(), next)
+                : next;
         if (!row.attachment().equals(unitState.row().attachment())) {
             history.add(unitState, EndReason.MOVED, clockMillis);
         }

@@ -2,7 +2,9 @@ package io.nexus.statemachine.allocator.state;
 
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.rows.AddressChoice;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.LeaseBuilder;
 import io.nexus.statemachine.rows.UnitRow;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
@@ -22,10 +24,23 @@ final class ProvisionedIndex {
         }
     }
 
-    /** Once a BNG uses a lease, only its permanence shows that the BNG has not created it. */
+    /** Returns the next row of a lease, which records the pool's choice if a BNG's use of the lease would otherwise hide it. */
+    AllocationRow keepingChoice(long unit, AllocationRow before, AllocationRow next) {
+        return units.contains((int) unit)
+                        && next.choice() == AddressChoice.UNRECORDED
+                        && next.holder().equals(before.holder())
+                        && !isProvisioned(next)
+                ? new LeaseBuilder(next).choice(AddressChoice.PROVISIONED).build()
+                : next;
+    }
+
+    /** Without a recorded choice, only its permanence shows that the BNG which uses a lease has not created it. */
     private static boolean isProvisioned(AllocationRow lease) {
+        if (lease.choice() != AddressChoice.UNRECORDED) {
+            return lease.choice() == AddressChoice.PROVISIONED;
+        }
         LeaseUsage usage = lease.usage();
-        if (lease.isNamed() || usage.importState() != LeaseUsage.ImportState.UNTRACKED) {
+        if (usage.importState() != LeaseUsage.ImportState.UNTRACKED) {
             return false;
         }
         boolean isPermanent = lease.type() == AllocType.PERMANENT;

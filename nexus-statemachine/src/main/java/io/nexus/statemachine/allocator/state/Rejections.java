@@ -353,7 +353,10 @@ public final class Rejections {
                                 ? " to a client without a BNG, such as billing, so the pool chooses none for anybody."
                                 : ", so a request without a gateway id must name its address.")
                         + " Repeat the lost allocations, and"
-                        + " then run `nexus pool resume %s --accept-risk`.",
+                        + (pool.lostWrites().isLearning()
+                                ? " wait until `nexus pool show` says that the BNGs have reported. Then"
+                                : " then")
+                        + " run `nexus pool resume %s --accept-risk`.",
                 id,
                 id);
     }

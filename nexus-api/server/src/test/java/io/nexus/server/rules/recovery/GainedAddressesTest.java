@@ -108,8 +108,10 @@ class GainedAddressesTest extends RadiusHttpTestBase {
 
     /** Billing's customer may be online, so that a BNG uses the lease, or have an address that is configured by hand. */
     @ParameterizedTest
-    @CsvSource({"permanent, nobody", "permanent, radius", "permanent, api", "session, nobody"})
+    @CsvSource({"permanent, nobody", "permanent, radius", "permanent, api", "session, nobody", "session, radius"})
     void poolThatBillingShares_givesNoNewcomerAnAddress_untilTheOperatorResumesIt(String type, String usedBy) {
+        repair("p", "learn"); // raises the segment to feature level 6
+        repair("p", "complete");
         String ttl = type.equals("session") ? ",\"ttl\":86400" : "";
         allocate("p", ",\"alloc_type\":\"" + type + "\"" + ttl);
         RadiusLine running = user("p").up();
