@@ -57,14 +57,20 @@ public record AccessLine(
         return new AccessLine(mac, agentCircuit, other.agentRemote, caller, portId, nasPort, imsi, bearer, endpoint);
     }
 
+    public AccessLine withoutNasPort() {
+        return new AccessLine(mac, agentCircuit, agentRemote, caller, portId, 0, imsi, bearer, endpoint);
+    }
+
+    /** True if both lines have a Calling-Station-Id, and it is the same. */
+    public boolean hasSameStationId(AccessLine other) {
+        return agree(mac, other.mac) || agree(caller, other.caller);
+    }
+
     /** True if any component, even NAS-Port, is known on both lines and differs. A Calling-Station-Id may be either of two components. */
     public boolean differsInAnyComponent(AccessLine other) {
         long[] own = components();
         long[] others = other.components();
-        boolean hasOtherStationId = (mac | caller) != 0
-                && (other.mac | other.caller) != 0
-                && !agree(mac, other.mac)
-                && !agree(caller, other.caller);
+        boolean hasOtherStationId = (mac | caller) != 0 && (other.mac | other.caller) != 0 && !hasSameStationId(other);
         return hasOtherStationId || IntStream.range(0, own.length).anyMatch(i -> differ(own[i], others[i]));
     }
 

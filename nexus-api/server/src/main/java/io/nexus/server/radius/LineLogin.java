@@ -122,7 +122,8 @@ record LineLogin(
                     policy,
                     context.directory(),
                     leases.uniqueNumber(context),
-                    sessions.nowMillis());
+                    sessions.nowMillis(),
+                    leases.featureLevel());
             return new LineLogin(leases, sessions, reauthenticating, request, new LoginPlan(request));
         };
         return Subscriber.find(leases, packet.subscriber(), keys, isOwn, context)

@@ -217,6 +217,9 @@ final class Connection {
         }
         Map<String, String> port = new TreeMap<>(login.port());
         changedAttributes.forEach(port::replace);
+        if (bng().profile.namesAddressInLogin() && bng().profile.nasPort() == BngProfile.NasPort.CONNECTION) {
+            port.put("NAS-Port", Long.toString(loop.now() % Integer.MAX_VALUE)); // RouterOS numbers each request
+        }
         Login again = login.repeatedAt(loop.now(), port, named);
         if (!changedAttributes.isEmpty()
                 && loop.now() - sinceMillis <= run.faults().lagMillisMax()) {

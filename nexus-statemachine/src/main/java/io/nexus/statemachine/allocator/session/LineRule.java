@@ -12,7 +12,7 @@ public enum LineRule {
     OTHER_CIRCUIT(Verdict.OTHER),
     /** The BNG authenticates a live session again under its Acct-Session-Id (RFC 2866, section 5.5). */
     SAME_SESSION_ID(Verdict.PROVEN),
-    /** A request without a session id names the address of a live session at its BNG, and no attribute of the line differs. Needs feature level 5. */
+    /** A request without a session id names the address of a live session at its BNG, and no attribute of the line differs. Needs feature level 5. From level 6 on, NAS-Port may differ if Calling-Station-Id is the same. */
     SAME_ADDRESS(Verdict.PROVEN),
     /** A request without a session id repeats an earlier one. */
     RETRANSMISSION(Verdict.PROVEN),

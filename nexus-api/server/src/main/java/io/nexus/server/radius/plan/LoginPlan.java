@@ -94,7 +94,8 @@ public final class LoginPlan {
             Policy policy,
             PoolDirectory directory,
             long attempt,
-            long nowMillis) {
+            long nowMillis,
+            int featureLevel) {
         public long newLoginNumber() {
             return LoginNumbers.of(packet, identity, subscriber.id());
         }
@@ -108,7 +109,12 @@ public final class LoginPlan {
         this.subscriber = request.subscriber;
         this.renewed = RenewedSession.find(request);
         this.login = loginNumber(request);
-        this.binding = new Binding(identity.line(), sources.size(), hasIpv4, request.policy.leaseSecondsMin(), 0);
+        this.binding = new Binding(
+                renewed == null ? identity.line() : renewed.line(),
+                sources.size(),
+                hasIpv4,
+                request.policy.leaseSecondsMin(),
+                0);
         this.rejectsSecondLine = request.policy.rejectsSecondLine() && renewed == null && !mayBeRunning();
         this.rules = new LoginRules(new LineMatcher(newAttempt(1, false), identity.attachment()));
         this.isNameShared = subscriber.isCrowded() || any(sources, this::hasSeveralLines);

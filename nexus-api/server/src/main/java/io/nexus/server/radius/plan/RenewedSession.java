@@ -7,7 +7,10 @@ import io.nexus.server.radius.packet.PacketIdentity;
 import io.nexus.server.service.read.StoredUnit;
 import io.nexus.statemachine.allocator.session.LineMatcher;
 import io.nexus.statemachine.allocator.session.SessionRenewals;
+import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import java.util.Collections;
@@ -21,16 +24,18 @@ import org.jspecify.annotations.Nullable;
  * @param unit the row of that address
  * @param session the session that has reported last, or else the latest waiting login
  * @param ids those of all sessions and waiting logins that the request may belong to
+ * @param line the request's line, as the leaders compare it
  */
-record RenewedSession(StoredUnit unit, AccountingSession session, List<String> ids) {
+record RenewedSession(StoredUnit unit, AccountingSession session, List<String> ids, AccessLine line) {
     /** Returns null if the request renews no session. */
     static @Nullable RenewedSession find(LoginPlan.Request request) {
         List<Prefix> named = namedAddresses(request);
         PacketIdentity identity = request.identity();
         for (StoredUnit unit : request.subscriber().units()) {
             if (any(named, address -> unit.prefix().contains(address)) && LoginPlan.mayBeInUse(unit)) {
-                List<AccountingSession> entries = SessionRenewals.renewable(
-                        Objects.requireNonNull(unit.lastLease()).usage(), identity.bng(), identity.line());
+                LeaseUsage usage = Objects.requireNonNull(unit.lastLease()).usage();
+                AccessLine line = comparedLine(request, usage);
+                List<AccountingSession> entries = SessionRenewals.renewable(usage, identity.bng(), line);
                 // A client renews long after its login. An earlier request may come from a second line with the same
                 // static address.
                 if (any(
@@ -43,11 +48,27 @@ record RenewedSession(StoredUnit unit, AccountingSession session, List<String> i
                             entries.stream()
                                     .flatMap(entry -> SessionRenewals.idsOf(entry).stream())
                                     .distinct()
-                                    .toList());
+                                    .toList(),
+                            line);
                 }
             }
         }
         return null;
+    }
+
+    /**
+     * RouterOS may number each request in NAS-Port, so a new value does not count against the lease's own Calling-Station-Id. Without
+     * that id, NAS-Port may be all that tells two lines of the user name apart.
+     */
+    private static AccessLine comparedLine(LoginPlan.Request request, LeaseUsage usage) {
+        AccessLine line = request.identity().line();
+        LeaseUsage.Binding binding = usage.binding();
+        return request.featureLevel() >= FeatureLevel.LEVEL_6
+                        && binding != null
+                        && binding.line().hasSameStationId(line)
+                        && AccessLine.differ(binding.line().nasPort(), line.nasPort())
+                ? line.withoutNasPort()
+                : line;
     }
 
     /** Returns the login's pools that contain a named address. A replica that lags may lack the session's Start or its Stop. */

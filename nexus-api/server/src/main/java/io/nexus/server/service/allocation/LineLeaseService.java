@@ -111,6 +111,10 @@ public final class LineLeaseService {
         return access.router().featureLevel() < FeatureLevel.LOWEST_SERVED;
     }
 
+    public int featureLevel() {
+        return access.router().featureLevel();
+    }
+
     /** See {@link CommandRouter#clusterTag}. */
     public int clusterTag() {
         return access.router().clusterTag();
