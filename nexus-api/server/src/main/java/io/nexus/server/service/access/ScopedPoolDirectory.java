@@ -1,6 +1,7 @@
 package io.nexus.server.service.access;
 
 import io.nexus.server.service.directory.AllocationRateTracker;
+import io.nexus.server.service.directory.BngLink;
 import io.nexus.server.service.directory.PoolDirectory;
 import io.nexus.server.service.directory.PoolForecast;
 import io.nexus.server.service.directory.UnitCounts;
@@ -21,6 +22,7 @@ import io.nexus.statemachine.rows.TableFailureRow;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -169,6 +171,11 @@ record ScopedPoolDirectory(PoolDirectory directory, Scope scope) implements Pool
     @Override
     public @Nullable BngRow bngIn(int instance, Bng bng) {
         return byInstance(instance) == null ? null : directory.bngIn(instance, bng);
+    }
+
+    @Override
+    public Set<BngLink> bngLinks() {
+        return directory.bngLinks();
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.ListingMark;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
@@ -81,6 +82,24 @@ public final class BngQueryService {
         return list("", Integer.MAX_VALUE, freshness, context);
     }
 
+    /** Returns the RADIUS BNGs that a listing's label may mean. It reads no stored row, because every step of a listing needs them. */
+    public CompletableFuture<List<BngStatus>> called(String label, CallContext context) {
+        return CompletableFuture.supplyAsync(
+                () -> BngLookup.find(
+                        bng -> ListingMark.isCalled(bng, label),
+                        context.directory(),
+                        Map.of(),
+                        List.of(),
+                        context.scope(),
+                        clock.millis()),
+                executor);
+    }
+
+    /** Returns the time on the lease clock, by which the BNGs' reports are dated. */
+    public long nowMillis() {
+        return clock.millis();
+    }
+
     private CompletableFuture<Listing> list(
             String nameOrAddress, int limit, Requests.Freshness freshness, CallContext context) {
         return guarded(() -> replicas.await(freshness, true, () -> segments(context), context.deadlineNanos())
@@ -105,14 +124,19 @@ public final class BngQueryService {
         }
         boolean isSearch = !nameOrAddress.isEmpty();
         List<PoolEntry> pools = context.directory().all();
-        List<BngStatus> matches = BngSurvey.matching(
-                isSearch ? knownAs(nameOrAddress) : bng -> true,
-                pools,
-                context.directory(),
-                positions,
-                callers(pools, positions),
-                context.scope(),
-                clock.millis());
+        PoolDirectory directory = context.directory();
+        Collection<SyncCaller> callers = callers(pools, positions);
+        List<BngStatus> matches = isSearch
+                ? BngLookup.find(knownAs(nameOrAddress), directory, positions, callers, context.scope(), clock.millis())
+                : BngSurvey.matching(
+                        bng -> true,
+                        pools,
+                        directory::bngsIn,
+                        directory,
+                        positions,
+                        callers,
+                        context.scope(),
+                        clock.millis());
         return new Listing(
                 matches.stream().limit(limit).toList(),
                 matches.size(),
@@ -141,7 +165,14 @@ public final class BngQueryService {
                 })
                 .toList();
         return BngSurvey.matching(
-                bng -> true, pools, directory, positions, callers(pools, positions), scope, clock.millis());
+                bng -> true,
+                pools,
+                directory::bngsIn,
+                directory,
+                positions,
+                callers(pools, positions),
+                scope,
+                clock.millis());
     }
 
     /** Returns the callers of all scopes in the segments of these pools. */

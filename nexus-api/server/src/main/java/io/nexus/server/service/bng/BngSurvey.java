@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -86,13 +87,15 @@ public final class BngSurvey {
      */
     public static List<BngStatus> of(
             List<PoolEntry> pools, PoolDirectory directory, Map<Integer, ReadPosition> positions, long nowMillis) {
-        return matching(identity -> true, pools, directory, positions, List.of(), Scope.ALL, nowMillis);
+        return matching(
+                identity -> true, pools, directory::bngsIn, directory, positions, List.of(), Scope.ALL, nowMillis);
     }
 
     /** Like {@link #of}, but returns only the BNGs of which an identity passes the filter. A BNG that synchronizes needs no lease while it calls. */
     static List<BngStatus> matching(
             Predicate<Bng> filter,
             List<PoolEntry> pools,
+            IntFunction<List<BngRow>> rowsInPool,
             PoolDirectory directory,
             Map<Integer, ReadPosition> positions,
             Collection<SyncCaller> callers,
@@ -112,7 +115,7 @@ public final class BngSurvey {
             PoolEntry pool = byId.get(rank);
             long asOfMillis = asOfMillis(positions.get(pool.segment()), nowMillis);
             LearningRow learning = directory.learning(pool.instance());
-            for (BngRow row : directory.bngsIn(pool.instance())) {
+            for (BngRow row : rowsInPool.apply(pool.instance())) {
                 Row found = new Row(pool, rank, row, asOfMillis, learning);
                 if (found.isOnApi()) {
                     gatewayIds
@@ -200,6 +203,15 @@ public final class BngSurvey {
                 join(caller, namesakes.get(0));
             }
         }
+    }
+
+    /** True for the same identity, and for two that {@link #joinCopies} or {@link #joinApiCallers} compares. */
+    static boolean mayJoin(Bng one, Bng other) {
+        return (one.name().equals(other.name())
+                        && one.ipv4().equals(other.ipv4())
+                        && one.ipv6().equals(other.ipv6()))
+                || (one.isOnApi() && other.hasLabel(one.name()))
+                || (other.isOnApi() && one.hasLabel(other.name()));
     }
 
     private static Bng withoutSource(Bng bng) {

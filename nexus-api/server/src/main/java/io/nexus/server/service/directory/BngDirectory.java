@@ -1,7 +1,9 @@
 package io.nexus.server.service.directory;
 
+import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Interner;
 import com.google.common.collect.Interners;
+import com.google.common.collect.Multiset;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.RowKeys;
@@ -9,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -23,6 +26,12 @@ final class BngDirectory {
     /** The rows of {@link PoolDirectory#relayRowsOf}, by BNG and pool instance. */
     private final Map<Bng, Map<Integer, BngRow>> relayRows = new ConcurrentHashMap<>();
 
+    /** All rows, by BNG and pool instance. */
+    private final Map<Bng, Map<Integer, BngRow>> byBng = new ConcurrentHashMap<>();
+
+    /** Counts the rows that have each identity and alias. */
+    private final Multiset<BngLink> links = ConcurrentHashMultiset.create();
+
     private final ShownIntervals intervals = new ShownIntervals();
 
     ShownIntervals intervals() {
@@ -35,7 +44,7 @@ final class BngDirectory {
         if (value != null) {
             BngRow row = withSharedIdentities(BngRow.decode(value));
             BngRow before = rows.put(ByteBuffer.wrap(key.clone()), row);
-            setRelayRow(row.bng(), RowKeys.instance(key), row.acceptsRelays() || row.alias() != null ? row : null);
+            index(RowKeys.instance(key), row, before);
             if (row.observedMillis() > 0 && (before == null || before.observedMillis() != row.observedMillis())) {
                 intervals.add(RowKeys.instance(key), row.bng(), row.observedMillis());
             }
@@ -43,19 +52,38 @@ final class BngDirectory {
         }
         BngRow removed = rows.remove(ByteBuffer.wrap(key));
         if (removed != null) {
-            setRelayRow(removed.bng(), RowKeys.instance(key), null);
+            unindex(RowKeys.instance(key), removed);
         }
         if (rows.isEmpty()) {
             byPool.remove(RowKeys.instance(key));
         }
     }
 
-    private void setRelayRow(Bng bng, int instance, @Nullable BngRow row) {
+    /** Adds the new link before it removes the old one, so that a reader never misses the identity. */
+    private void index(int instance, BngRow row, @Nullable BngRow before) {
+        setRow(byBng, row.bng(), instance, row);
+        setRow(relayRows, row.bng(), instance, row.acceptsRelays() || row.alias() != null ? row : null);
+        links.add(BngLink.of(row));
+        if (before != null) {
+            links.remove(BngLink.of(before));
+        }
+    }
+
+    private void unindex(int instance, BngRow row) {
+        setRow(byBng, row.bng(), instance, null);
+        setRow(relayRows, row.bng(), instance, null);
+        links.remove(BngLink.of(row));
+    }
+
+    Set<BngLink> links() {
+        return Collections.unmodifiableSet(links.elementSet());
+    }
+
+    private static void setRow(Map<Bng, Map<Integer, BngRow>> index, Bng bng, int instance, @Nullable BngRow row) {
         if (row == null) {
-            relayRows.computeIfPresent(
-                    bng, (same, rows) -> rows.remove(instance) != null && rows.isEmpty() ? null : rows);
+            index.computeIfPresent(bng, (same, rows) -> rows.remove(instance) != null && rows.isEmpty() ? null : rows);
         } else {
-            relayRows.compute(bng, (same, before) -> {
+            index.compute(bng, (same, before) -> {
                 Map<Integer, BngRow> rows = before == null ? new ConcurrentSkipListMap<>() : before;
                 rows.put(instance, row);
                 return rows;
@@ -85,7 +113,7 @@ final class BngDirectory {
 
     void forget(int instance) {
         intervals.forget(instance);
-        byPool.getOrDefault(instance, Map.of()).values().forEach(row -> setRelayRow(row.bng(), instance, null));
+        byPool.getOrDefault(instance, Map.of()).values().forEach(row -> unindex(instance, row));
         byPool.remove(instance);
     }
 
@@ -108,14 +136,8 @@ final class BngDirectory {
     }
 
     Map<Integer, BngRow> ofBng(Bng bng) {
-        Map<Integer, BngRow> found = new TreeMap<>();
-        ByteBuffer key = ByteBuffer.wrap(BngRow.key(0, bng));
-        byPool.forEach((instance, rows) -> {
-            BngRow row = rows.get(key.putInt(1, instance));
-            if (row != null && row.usesPool()) {
-                found.put(instance, row);
-            }
-        });
+        Map<Integer, BngRow> found = new TreeMap<>(byBng.getOrDefault(bng, Map.of()));
+        found.values().removeIf(row -> !row.usesPool());
         return found;
     }
 }

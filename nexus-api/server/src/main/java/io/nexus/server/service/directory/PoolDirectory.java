@@ -23,7 +23,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -181,7 +183,15 @@ public interface PoolDirectory {
         return List.of();
     }
 
-    /** Returns the rows of exactly this BNG by pool instance. The call may visit every pool that has RADIUS sessions. */
+    /** Returns at least the identities and aliases of the rows of {@link #bngsIn}. They may include some outside the caller's scope. */
+    default Set<BngLink> bngLinks() {
+        return all().stream()
+                .flatMap(pool -> bngsIn(pool.instance()).stream())
+                .map(BngLink::of)
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns the rows of exactly this BNG by pool instance. */
     default Map<Integer, BngRow> poolsOf(Bng bng) {
         return Map.of();
     }

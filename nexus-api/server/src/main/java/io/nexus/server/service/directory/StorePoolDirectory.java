@@ -341,6 +341,11 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     }
 
     @Override
+    public Set<BngLink> bngLinks() {
+        return bngs.links();
+    }
+
+    @Override
     public Map<Integer, BngRow> poolsOf(Bng bng) {
         return bngs.ofBng(bng);
     }
