@@ -54,6 +54,9 @@ public record ListingStep(
 
     @Override
     public int requiredFeatureLevel() {
+        if (action == Action.END_MARKS) {
+            return FeatureLevel.LEVEL_6;
+        }
         return periodMillis != 0 || action.compareTo(Action.COUNT_TABLE) >= 0
                 ? FeatureLevel.LEVEL_5
                 : FeatureLevel.LEVEL_4;
@@ -80,7 +83,12 @@ public record ListingStep(
         /** Notes a complete listing that says nothing about the pool, such as one without delegated prefixes. */
         SKIP_TABLE,
         /** Stops the pool from waiting for the BNG's tables. It needs no token. */
-        OPT_OUT
+        OPT_OUT,
+        /**
+         * END_MISSING for a label that may also mean another router. It removes marks, but ends no session. A node
+         * chooses it, so the API does not offer it. Needs feature level 6.
+         */
+        END_MARKS
     }
 
     /** An address, with the listing's user name or an empty one. */

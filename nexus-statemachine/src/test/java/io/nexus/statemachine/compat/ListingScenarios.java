@@ -28,6 +28,7 @@ final class ListingScenarios {
                         Scenario.logs("missing-address", ListingScenarios::missingAddress),
                         Scenario.logs("missing-recent-session", ListingScenarios::missingRecentSession),
                         Scenario.logs("missing-suspect-address", ListingScenarios::missingSuspectAddress),
+                        Scenario.logs("missing-at-namesake", ListingScenarios::missingAtNamesake),
                         Scenario.logs("replaced-session", ListingScenarios::replacedSession),
                         Scenario.logs("idle-bng", ListingScenarios::idleBng),
                         Scenario.logs("listing-token", ListingScenarios::listingToken))
@@ -199,6 +200,18 @@ final class ListingScenarios {
         s.maybe(later::update);
         listing.begin();
         listing.apply(Action.COMPARE, Action.END_REPLACED);
+    }
+
+    /** The listing's label may also mean another router. */
+    private static void missingAtNamesake(Scenario s) {
+        ScenarioPool pool = ScenarioPool.open(s);
+        RadiusSession session = pool.radiusSession();
+        Listing listing = new Listing(pool);
+        someLease(s, pool, session);
+        s.maybeOneOf(session::update, listing::mark);
+        s.pause(400, 130);
+        listing.begin();
+        listing.apply(Action.END_MARKS);
     }
 
     /** A BNG without a session in the pool is opted in there, and keeps its tables when it begins to use the pool. */

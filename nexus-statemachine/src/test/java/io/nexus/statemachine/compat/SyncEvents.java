@@ -11,6 +11,7 @@ import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.TableToken;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 
 /** Sends the calls and tables of BNGs that synchronize. A table lists some earlier grants, which may be outdated or another BNG's. */
@@ -59,7 +60,7 @@ record SyncEvents(CommandScript script, Choices choose, WorkloadPool pool, List<
         TableToken token = new TableToken(0, 0, 0, 0);
         List<Prefix> addresses = new ArrayList<>(List.of(pool.someAddress(), pool.someAddress()));
         script.advanceClock(choose.of(1, 130_000));
-        for (ListingStep.Action action : ListingStep.Action.values()) {
+        for (ListingStep.Action action : EnumSet.range(ListingStep.Action.BEGIN, ListingStep.Action.OPT_OUT)) {
             List<ListingStep.Entry> entries = addresses.stream()
                     .distinct()
                     .filter(address -> choose.oneIn(2))

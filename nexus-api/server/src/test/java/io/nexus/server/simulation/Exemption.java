@@ -86,8 +86,6 @@ enum Exemption {
     LINE_AWAITS_EVIDENCE(Category.RECOVERY),
     /** A static address is withheld, because the lease of another user name has ended without proof less than a day ago. */
     STATIC_ADDRESS_WITHHELD(Category.RECOVERY),
-    /** A BNG's packets have come through two proxies, so its label seems to belong to two BNGs, and Nexus refuses its tables. */
-    AMBIGUOUS_LABEL(Category.RECOVERY),
     /** A forced recovery has found two subscribers on an address, which stays quarantined until the operator dismisses that. */
     COLLISION_AWAITS_OPERATOR(Category.RECOVERY),
     /** A learning pool waits for a BNG that no longer reports to it, until the operator ends the wait. */

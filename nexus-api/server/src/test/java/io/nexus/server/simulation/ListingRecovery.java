@@ -21,16 +21,13 @@ final class ListingRecovery {
     private final Leases leases;
     private final Refusals refusals;
     private final List<AccessLine> lines;
-    private final List<ListingTimer> timers;
 
-    ListingRecovery(
-            Run run, SimulatedCluster cluster, Observations seen, List<AccessLine> lines, List<ListingTimer> timers) {
+    ListingRecovery(Run run, SimulatedCluster cluster, Observations seen, List<AccessLine> lines) {
         this.run = run;
         this.cluster = cluster;
         this.leases = seen.leases();
         this.refusals = new Refusals(run, seen, lines);
         this.lines = lines;
-        this.timers = timers;
     }
 
     void check(RadiusServer server) {
@@ -49,10 +46,6 @@ final class ListingRecovery {
         checkLogins();
     }
 
-    private boolean isLabelRefused() {
-        return timers.stream().anyMatch(ListingTimer::isLabelRefused);
-    }
-
     private void checkLogins() {
         long beganMillis = run.loop().now();
         while (isUnfinished() && mayWait(beganMillis)) {
@@ -66,12 +59,10 @@ final class ListingRecovery {
         }
         cluster.learningPools()
                 .forEach(pool -> run.finding(Kind.POOL_DID_NOT_RESUME, null, null)
-                        .unless(Exemption.AMBIGUOUS_LABEL, isLabelRefused())
                         .report(pool.spec().cidr() + " has " + cluster.learning(pool)));
         lines.stream()
                 .filter(this::isWaiting)
                 .forEach(line -> run.finding(Kind.LOCKED_OUT, line, refusals.likelyObstacle(line))
-                        .unless(Exemption.AMBIGUOUS_LABEL, isLabelRefused())
                         .unless(
                                 Exemption.COLLISION_AWAITS_OPERATOR,
                                 !refusals.hasRoomWithout(cluster.collisions(), line))
@@ -87,14 +78,13 @@ final class ListingRecovery {
         } while (leases.active().findAny().isPresent() && mayWait(beganMillis));
         leases.active()
                 .forEach(lease -> run.finding(Kind.LEASE_NEVER_ENDED, lease.line, lease.address)
-                        .unless(Exemption.AMBIGUOUS_LABEL, isLabelRefused())
                         .report(lease.address + " is still leased"));
     }
 
     /** A lease clock that is ahead runs at a tenth of its speed, so the bound is longer after a wrong clock, as in {@link Recovery}. */
     private boolean mayWait(long beganMillis) {
         long millisMax = STEP_MILLIS_MAX * (cluster.clocks.wrongUntilMillis() == 0 ? 1L : 10L);
-        return run.loop().now() - beganMillis < (isLabelRefused() ? REDIAL_MILLIS : millisMax);
+        return run.loop().now() - beganMillis < millisMax;
     }
 
     private boolean isUnfinished() {

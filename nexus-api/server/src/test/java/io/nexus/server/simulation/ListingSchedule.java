@@ -44,9 +44,7 @@ final class ListingSchedule {
         accounting.start();
         cluster.run(random.chance(0.5) ? 0 : random.between(0, 150_000));
         timers.forEach(ListingTimer::start);
-        if (!awaitTwoTables()) {
-            return;
-        }
+        awaitTwoTables();
 
         if (run.model().has(Hazard.OUTAGES)) {
             outages.plan(
@@ -69,13 +67,10 @@ final class ListingSchedule {
         cluster.run(endMillis - loop.now());
     }
 
-    /** A backup from before this time would restore a pool without the promise. Returns false if Nexus keeps refusing a BNG's label. */
-    private boolean awaitTwoTables() {
+    /** A backup from before this time would restore a pool without the promise. */
+    private void awaitTwoTables() {
         long beganMillis = loop.now();
         while (!timers.stream().allMatch(ListingTimer::hasTwoTables)) {
-            if (loop.now() - beganMillis > FAULTS_MILLIS && timers.stream().anyMatch(ListingTimer::isLabelRefused)) {
-                return false;
-            }
             if (loop.now() - beganMillis > 10 * FAULTS_MILLIS) {
                 throw new IllegalStateException(
                         run.trace().describe("A BNG cannot send two tables", null, null, loop.now()));
@@ -83,7 +78,6 @@ final class ListingSchedule {
             cluster.run(5_000);
         }
         run.trace().log(null, () -> "all BNGs have sent two tables");
-        return true;
     }
 
     private void maybeLater(double probability, Runnable fault) {

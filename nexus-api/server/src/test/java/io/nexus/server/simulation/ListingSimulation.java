@@ -56,7 +56,7 @@ final class ListingSimulation {
 
             new ListingSchedule(run, cluster, outages, topology, timers)
                     .run(server, accounting, LOSSES.get(Math.floorMod(setup.seed(), LOSSES.size())));
-            new ListingRecovery(run, cluster, seen, topology.lines, timers).check(server);
+            new ListingRecovery(run, cluster, seen, topology.lines).check(server);
 
             Verdict verdict = run.verdict();
             verdict.discard(Category.QUALITY);

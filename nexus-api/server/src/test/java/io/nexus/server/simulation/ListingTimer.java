@@ -27,7 +27,6 @@ final class ListingTimer {
     private final int periodMillis;
     private final int machines;
     private long pausedUntilMillis;
-    private boolean isLabelRefused;
     private boolean hasTwoTables;
 
     /** @param label the name or address that only this BNG has */
@@ -65,11 +64,6 @@ final class ListingTimer {
         return hasTwoTables;
     }
 
-    /** True while Nexus takes the packets from the BNG's two proxies for those of two BNGs, and therefore refuses its tables. */
-    boolean isLabelRefused() {
-        return isLabelRefused;
-    }
-
     private void fire() {
         loop.after((hasTwoTables() ? periodMillis : FIRST_PERIOD_MILLIS) + random.between(0, 1_000), null, this::fire);
         if (loop.now() < pausedUntilMillis && !run.isHealed()) {
@@ -86,11 +80,8 @@ final class ListingTimer {
     /** A run may fail by an injected fault, or because a restore or a step of the clock has made its tokens invalid. */
     private void ended(Listing listing, @Nullable Problem failure) {
         listings.ended(listing, failure == null);
-        if (failure == null) {
-            isLabelRefused = false;
-        } else if (run.model().has(Hazard.SECOND_PROXY) && failure.message().contains("Several BNGs have this name")) {
-            isLabelRefused = true;
-        } else if (!new Answer(Map.of(), failure.reason()).isTransient()
+        if (failure != null
+                && !new Answer(Map.of(), failure.reason()).isTransient()
                 && !failure.message().contains("List the sessions again")) {
             run.finding(Kind.UNEXPECTED_ANSWER, null, null).report(label + " got " + failure.message());
         }

@@ -345,6 +345,9 @@ final class ListedAddress {
             return verdict;
         }
         removeOwnMark();
+        if (step.action() == ListingStep.Action.END_MARKS && !hasOnlyMarks()) {
+            return Verdict.RECENT;
+        }
         if (unit.isAllocated()) {
             endSessions(own);
         } else if (hasInferredEndAtBng()
@@ -369,6 +372,13 @@ final class ListedAddress {
                                                                     before.lease(), elapsed, before.hasStrictHold())));
         }
         return Verdict.ENDED;
+    }
+
+    /** True if only a listing has shown the BNG's use of the address. */
+    private boolean hasOnlyMarks() {
+        return !own.isEmpty()
+                && own.stream().allMatch(ListingMark::isMark)
+                && !Objects.requireNonNull(lease).usage().hasImportedSession();
     }
 
     /** The suspect address remembers the sessions, so that a report can resume the lease, and keeps the marks of other BNGs. */

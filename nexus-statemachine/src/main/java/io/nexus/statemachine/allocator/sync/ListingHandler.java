@@ -125,7 +125,7 @@ record ListingHandler(SyncHandler.Context context, LearningHandler learning, Poo
         String name = Ids.subscriberProblem(listedName) == null ? listedName : "";
         return switch (step.action()) {
             case PROTECT -> address.protect(name);
-            case END_MISSING -> address.endMissing();
+            case END_MISSING, END_MARKS -> address.endMissing();
             case END_REPLACED -> address.endReplaced();
             default -> address.judgeListed(name);
         };

@@ -7,11 +7,9 @@ import io.nexus.cluster.error.Problem;
 import io.nexus.cluster.raft.CommandRouter;
 import io.nexus.server.service.Outcomes;
 import io.nexus.server.service.RequestValidator;
-import io.nexus.server.service.Requests;
 import io.nexus.server.service.access.CallContext;
 import io.nexus.server.service.access.Scope;
 import io.nexus.server.service.bng.BngQueryService;
-import io.nexus.server.service.bng.BngStatus;
 import io.nexus.statemachine.command.ListingStep;
 import io.nexus.statemachine.command.ListingStep.Action;
 import io.nexus.statemachine.command.Outcome;
@@ -19,13 +17,11 @@ import io.nexus.statemachine.command.SegmentListingStep;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Ids;
-import io.nexus.statemachine.model.ListingMark;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.TableToken;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -65,7 +61,7 @@ public final class ListingService {
             }
             return request.getStep().equals(SegmentListingStep.COUNT_IDLE)
                     ? identify(label, Action.COUNT_TABLE, context)
-                            .thenCompose(bng -> spaces.countIdle(request, label, bng, context))
+                            .thenCompose(sender -> spaces.countIdle(request, label, sender.identity(), context))
                     : serve(request, label, EnumSet.range(Action.PROTECT, Action.OPT_OUT), context);
         });
     }
@@ -113,10 +109,16 @@ public final class ListingService {
                                             .anyMatch(row -> row.instance() == pool.instance()
                                                     && row.label().equals(label)));
                     return identify(label, action, context)
-                            .thenCompose(bng -> router.submit(
+                            .thenCompose(sender -> router.submit(
                                     pool.segment(),
                                     context.ids().next(),
-                                    step(request, action, pool, label, bng, context.scope()),
+                                    step(
+                                            request,
+                                            sender.permitted(action),
+                                            pool,
+                                            label,
+                                            sender.identity(),
+                                            context.scope()),
                                     context))
                             .thenApply(result -> response(action, pool, (Outcome.Compared) Outcomes.accepted(result))
                                     .setOptedIn(wasOptedIn)
@@ -125,24 +127,13 @@ public final class ListingService {
     }
 
     /** One BNG's listing must not end the sessions of another with the same name. The steps that go to every pool skip the search. */
-    private CompletableFuture<Bng> identify(String label, Action action, CallContext context) {
+    private CompletableFuture<TableSender> identify(String label, Action action, CallContext context) {
         if (action == Action.BEGIN || action == Action.SCAN || action == Action.OPT_OUT) {
-            return CompletableFuture.completedFuture(Bng.named(label));
+            return CompletableFuture.completedFuture(TableSender.named(label));
         }
-        return bngs.list(label, Requests.Freshness.ANY, context).thenApply(listing -> {
-            List<Bng> found = listing.bngs().stream()
-                    .map(BngStatus::identities)
-                    .flatMap(identities -> identities.stream()
-                            .filter(bng -> ListingMark.isCalled(bng, label))
-                            .limit(1))
-                    .toList();
-            RequestValidator.throwIfInvalid(
-                    "bng",
-                    found.size() > 1
-                            ? "Several BNGs have this name or address. Choose one that is unique in `nexus bng list`."
-                            : null);
-            return found.isEmpty() ? Bng.named(label) : found.get(0);
-        });
+        return bngs.called(label, context)
+                .thenApply(called ->
+                        TableSender.of(label, called, router.featureLevel(), context.directory(), bngs.nowMillis()));
     }
 
     private static ListingStep step(

@@ -308,6 +308,80 @@ class RadiusListingTest extends RadiusSessionTestBase {
         assertThatThrownBy(() -> old.apply("END_MISSING", ann.ip())).hasMessageContaining("an hour old");
     }
 
+    private RadiusLine from(int source, String user, int device) {
+        return line(user, device).with("Packet-Src-IP-Address", "203.0.113." + source);
+    }
+
+    @Test
+    void routerBehindThreeProxies_endsItsSessionsOnceTheStrayPacketsAreOld() {
+        RadiusLine ann = from(1, "ann", 1).up();
+        RadiusLine bob = from(2, "bob", 2).up();
+        RadiusLine cid = from(3, "cid", 3).login();
+        pass(1, 130, ann);
+        assertThat(new Listing("bng-1").apply("END_MISSING", bob.ip())).containsExactly("RECENT");
+        pass(1, 1_200, ann);
+
+        assertThat(new Listing("bng-1").apply("END_MISSING", ann.ip(), bob.ip(), cid.ip()))
+                .containsExactly("ENDED", "ENDED", "ENDED");
+    }
+
+    @Test
+    void routerWithCopiedSettings_keepsItsSessionsThroughAnOutageOfItsAccounting() {
+        RadiusLine ann = from(1, "ann", 1).up();
+        RadiusLine bob = from(2, "bob", 2).up();
+        RadiusLine cid = from(2, "cid", 3).up();
+        pass(2, 1_200, ann, bob);
+        pass(4, 1_200, ann);
+
+        assertThat(new Listing("bng-1").apply("END_MISSING", bob.ip(), cid.ip()))
+                .containsExactly("RECENT", "RECENT");
+        assertThat(fill()).hasSize(2).doesNotContain(ann.ip(), bob.ip(), cid.ip());
+    }
+
+    @Test
+    void tableOfANamesake_removesItsMarks() {
+        from(1, "ann", 1).up().report(UPDATE);
+        from(2, "bob", 2).up().report(UPDATE);
+        new Listing("bng-1").apply("PROTECT", FREE);
+        assertThat(fill()).doesNotContain(FREE);
+
+        assertThat(new Listing("bng-1").apply("END_MISSING", FREE)).containsExactly("ENDED");
+        assertThat(fill()).containsExactly(FREE);
+    }
+
+    @Test
+    void restoredPool_awaitsTheAccountingOfANamesake() {
+        RadiusLine ann = from(1, "ann", 1).up();
+        RadiusLine bob = from(2, "bob", 2).up();
+        pass(3, 60, ann, bob);
+        loseWrites();
+        new Listing("bng-1").apply("STOP_AWAITING");
+        assertThat(fill()).isEmpty();
+
+        pass(20, 60, ann, bob);
+        assertThat(fill()).hasSize(3);
+    }
+
+    /** The members have one NAS-Identifier and one NAS address, and the pair's table has the rows of both without names. */
+    @Test
+    void redundantPair_hasAConflictOnlyForTwoSessionsOnOneAddress() {
+        RadiusLine ann = from(1, "ann", 1).up().report(UPDATE);
+        RadiusLine bob = from(2, "bob", 2).up().report(UPDATE);
+        String[] addresses = {ann.ip(), bob.ip()};
+        Listing listing = new Listing("bng-1");
+        listing.base.setPeriodSeconds(300);
+        assertThat(listing.apply("PROTECT", addresses)).containsExactly("AGREED", "AGREED");
+        listing.apply("COUNT_TABLE");
+
+        ann.report("Stop");
+        bob.report("Stop");
+        assertThat(from(1, "ann", 1).with(ID, "again").up().ip()).isEqualTo(addresses[0]);
+        assertThat(from(2, "bob", 2).with(ID, "anew").up().ip()).isEqualTo(addresses[1]);
+
+        from(2, "eve", 3).with("Framed-IP-Address", addresses[0]).accounting(UPDATE);
+        assertThat(new Listing("bng-1").apply("PROTECT", addresses)).containsExactly("CONFLICT", "AGREED");
+    }
+
     @Test
     void comparison_refusesAStepThatWrites() {
         ListingRequest request =
