@@ -123,7 +123,7 @@ record LineLogin(
                     context.directory(),
                     leases.uniqueNumber(context),
                     sessions.nowMillis(),
-                    leases.featureLevel());
+                    leases.renewsWithNewNasPort());
             return new LineLogin(leases, sessions, reauthenticating, request, new LoginPlan(request));
         };
         return Subscriber.find(leases, packet.subscriber(), keys, isOwn, context)

@@ -95,7 +95,7 @@ public final class LoginPlan {
             PoolDirectory directory,
             long attempt,
             long nowMillis,
-            int featureLevel) {
+            boolean renewsWithNewNasPort) {
         public long newLoginNumber() {
             return LoginNumbers.of(packet, identity, subscriber.id());
         }

@@ -9,7 +9,6 @@ import io.nexus.statemachine.allocator.session.LineMatcher;
 import io.nexus.statemachine.allocator.session.SessionRenewals;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
@@ -63,7 +62,7 @@ record RenewedSession(StoredUnit unit, AccountingSession session, List<String> i
     private static AccessLine comparedLine(LoginPlan.Request request, LeaseUsage usage) {
         AccessLine line = request.identity().line();
         LeaseUsage.Binding binding = usage.binding();
-        return request.featureLevel() >= FeatureLevel.LEVEL_6
+        return request.renewsWithNewNasPort()
                         && binding != null
                         && binding.line().hasSameStationId(line)
                         && AccessLine.differ(binding.line().nasPort(), line.nasPort())

@@ -111,8 +111,9 @@ public final class LineLeaseService {
         return access.router().featureLevel() < FeatureLevel.LOWEST_SERVED;
     }
 
-    public int featureLevel() {
-        return access.router().featureLevel();
+    /** True if a renewal may have another NAS-Port than its session. A cluster below feature level 6 keeps the released rule. */
+    public boolean renewsWithNewNasPort() {
+        return access.router().featureLevel() >= FeatureLevel.LEVEL_6;
     }
 
     /** See {@link CommandRouter#clusterTag}. */
