@@ -562,8 +562,11 @@ public record LeaseClaims(BatchTransaction transaction) {
             deadline = wasSilent ? 0 : Math.max(deadline, claim.expiresAtMillis() + 2 * SyncCommand.OUTAGE_MILLIS);
         } else if (claim.leaseMillis() == 0) {
             return 0; // no renewal would ever show the session
-        } else if (claim.isAt(lease.attachment().gateway()) && lease.expiresAtMillis() != 0) {
-            deadline = Math.min(deadline, transaction.guard().clockSteps().deadlineMillis(lease));
+        } else if (lease.expiresAtMillis() != 0) {
+            // An outage postpones a lease's deadline, so the BNG may have been told one that is more than a lease time
+            // away.
+            long ofLease = transaction.guard().clockSteps().deadlineMillis(lease);
+            deadline = claim.isAt(lease.attachment().gateway()) ? ofLease : Math.max(deadline, ofLease);
         }
         return deadline + 1_000 - transaction.clockMillis(); // the BNG was told its deadline in whole seconds
     }
