@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.Allocation;
 import io.nexus.statemachine.model.Reason;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -104,6 +105,37 @@ class ApiSequencesTest {
 
         assertThat(reclaim(running, "a")).isNull();
         assertThat(reclaim(stale, "b")).isEqualTo(Reason.GENERATION_CHANGED);
+    }
+
+    @Test
+    void standby_reclaimsALostSession_whoseBngNeverGotTheAnswerToItsReclaim() {
+        allocate("standby");
+        Allocation earlier = allocate("a");
+        Map<Integer, SegmentImage> backup = backUp();
+        call(ApiRequest.release(earlier, pool, "a", ""));
+        Allocation running = allocate("a");
+        repairs.restore(backup);
+        assertThat(reclaim(running, "a")).isNull();
+
+        assertThat(reclaim(running, "standby")).isNull();
+    }
+
+    @Test
+    void releaseOfABng_withholdsAnAddressUntilADeadlineThatAnOutageHasPostponed() {
+        String brief = Isp.source(run, cluster, PoolSettings.DEFAULT, "brief", List.of("10.0.1.0/30"), 0, 60);
+        Allocation session = call(ApiRequest.allocate("ann", brief, "a")).allocation();
+        Map<Integer, SegmentImage> survivor = new HashMap<>();
+        cluster.pools().forEach(each -> survivor.put(each.segment(), cluster.image(each.segment())));
+        cluster.run(100_000);
+        cluster.clocks.restart();
+        repairs.recover(survivor, survivor);
+        repairs.endLearning();
+        Allocation renewed = call(ApiRequest.renew(session, brief, "a")).allocation();
+        call(ApiRequest.releaseGateway("a", brief));
+        cluster.run(70_000);
+
+        assertThat(renewed.getExpiresAt() * 1_000).isGreaterThan(run.loop().now() + 10_000);
+        assertThat(call(ApiRequest.allocate("bob", brief, "b")).refusal()).isEqualTo(Reason.POOL_EXHAUSTED);
     }
 
     @Test

@@ -142,7 +142,12 @@ public record ClaimReclaims(
     /** True if the caller's last renewal followed the grant of this claim, so that the move to the caller was lost. */
     private boolean isAfter(Claim newest, Claims claims) {
         long grantedSeconds = TimeUnit.MILLISECONDS.toSeconds(newest.grant().atMillis());
-        return claims.has(claim -> claim.isAt(gateway()) && !claim.isHolders(State.OFFERED))
+        // A claim of another generation is not the caller's session, which may be the newest one, taken over by a
+        // standby.
+        return claims.has(claim -> claim.isAt(gateway())
+                        && !claim.isHolders(State.OFFERED)
+                        && (claim.mayKnow(command.generation())
+                                || !transaction.rules().vouchesAfterLostWrites()))
                 ? command.renewedAtSeconds() > grantedSeconds
                 : command.renewedAtSeconds() >= grantedSeconds;
     }
