@@ -10,6 +10,7 @@ import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.LostWrites;
 import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.allocator.state.UnitState;
+import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.LeaseUsage.Binding;
 import io.nexus.statemachine.model.SessionReport;
@@ -51,10 +52,20 @@ final class SuspectReports {
                 && !candidates.mayBeOfForgottenUser(former, former.suspicion().lease(), reference)
                 && !(input.mayBeForgotten(unit)
                         && report.beganAtMillis() > former.endedAtMillis()
-                        && candidates.isOfForgottenLogin(
-                                unit, former.suspicion().lease(), reference))
+                        && (candidates.isOfForgottenLogin(
+                                        unit, former.suspicion().lease(), reference)
+                                || showsNeitherNameNorDevice(former.suspicion().lease())))
                 && input.rules.isOfEndedLease(
                         former.suspicion().lease(), former.endedAtMillis(), reference, candidates.isKnown);
+    }
+
+    /** True if only the port or circuit suggests the holder, although lost writes may have given it to a new subscriber. */
+    private boolean showsNeitherNameNorDevice(AllocationRow lease) {
+        return transaction.rules().vouchesAfterLostWrites()
+                && report.subscriber().isEmpty()
+                && lease.usage().lines().stream()
+                        .noneMatch(line -> line.hasSameDevice(report.line())
+                                || AccessLine.agree(line.imsi(), report.line().imsi()));
     }
 
     /**
