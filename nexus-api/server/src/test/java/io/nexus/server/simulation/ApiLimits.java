@@ -76,6 +76,10 @@ final class ApiLimits implements ApiObserver {
     void rowChanged(String address, @Nullable UnitRow row) {
         UnitRow before = row == null ? rows.remove(address) : rows.put(address, row);
         if (!(loop.message() instanceof ApiChannel.Attempt attempt)) {
+            if (row instanceof AllocationRow && row.holder().subscriber().equals(LostBilling.CUSTOMER)) {
+                // Billing names its pool, so a spare address in another pool of the group is of no use to it.
+                reuses.add(new Reuse(address, LostBilling.CUSTOMER, loop.now(), wasSuspect(before)));
+            }
             return;
         }
         releases.applied(attempt, address, loop.now());
@@ -96,19 +100,22 @@ final class ApiLimits implements ApiObserver {
                             && heardSinceLoss.contains(session.bng.id)
                             && !hasLeaseToRenew(rows, session))
                     .forEach(noLongerAwaited::add);
-            boolean wasSuspect = before instanceof AllocationRow lease
-                    ? lease.endedBy(loop.now())
-                    : before != null && before.suspicion() != null;
             reuses.add(new Reuse(
                     address,
                     row.holder().subscriber(),
                     loop.now(),
-                    wasSuspect
+                    wasSuspect(before)
                             && !spare.hasSpareSince(
                                     Answer.attributeOf(address),
                                     attempt.sentMillis() + attempt.ageMillis(),
                                     suspectsAnd(address))));
         }
+    }
+
+    private boolean wasSuspect(@Nullable UnitRow before) {
+        return before instanceof AllocationRow lease
+                ? lease.endedBy(loop.now())
+                : before != null && before.suspicion() != null;
     }
 
     /** An address stays suspect past its time until the leader has judged its claims again, so it is not spare. */

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * get it before the operator resumes the pool. The customer has left by then.
  */
 final class LostBilling implements ApiObserver {
+    static final String CUSTOMER = "by-hand";
+
     private final Run run;
     private final SimulatedCluster cluster;
     private final ApiTopology topology;
@@ -35,7 +37,7 @@ final class LostBilling implements ApiObserver {
         }
         pool = cluster.poolOf(earlier);
         ApiReply reply =
-                cluster.await(ApiRequest.provision("by-hand", pool.spec().id())
+                cluster.await(ApiRequest.provision(CUSTOMER, pool.spec().id())
                         .serve(cluster.nodes().get(0), "lost-billing", 0));
         if (reply.allocation() != null) {
             long unit = AddressPlan.unitContaining(pool.spec(), SimulatedCluster.prefix(reply.address()))
