@@ -306,6 +306,7 @@ final class DisasterLimits implements Limits {
                                         && (use.knownMillis <= repairedMillis
                                                 || profile.sessions() == BngProfile.Sessions.SERVICES));
         boolean isKnown = !awaitsNextReport
+                && (run.population() != Population.AMBIGUOUS || profile.addresses() != BngProfile.Addresses.NONE)
                 && profile.sessionIdInLogin()
                 && profile.userName() == BngProfile.UserName.AS_LOGIN
                 && !connection.line().hasTakenSecondProxySince(connection.sinceMillis())

@@ -182,8 +182,8 @@ final class SafetyChecker implements Observer {
                         Exemption.APPARENT_CONFLICT,
                         (run.population() != Population.IDENTIFIED
                                         || !connection.wasAcknowledgedBefore(login.sentMillis()))
-                                && answer.refusal() != Reason.SEGMENT_RECOVERING
-                                && (login.bng().profile.looksLikeTwins()
+                                && ((answer.refusal() != Reason.SEGMENT_RECOVERING
+                                                && login.bng().profile.looksLikeTwins())
                                         || own.stream().anyMatch(lease -> lease.isDisputed)))
                 .unless(Exemption.ONE_LINE_POLICY, passesForSecondLine(connection, login, answer))
                 .report(line + " uses " + connection.addresses().values() + " and got " + answer);
