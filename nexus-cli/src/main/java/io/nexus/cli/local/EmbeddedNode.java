@@ -1,6 +1,5 @@
 package io.nexus.cli.local;
 
-import java.net.Socket;
 import io.nexus.cli.common.Version;
 import io.nexus.server.config.ConfigLoader;
 import io.nexus.server.config.NodeConfig;
@@ -8,6 +7,7 @@ import io.nexus.server.node.NexusNode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

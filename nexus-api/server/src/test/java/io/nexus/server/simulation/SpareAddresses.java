@@ -37,7 +37,8 @@ final class SpareAddresses {
             spare = former.kind() == FormerRow.Kind.YIELDING ? former.restedAtMillis() : former.freeAtMillis();
             available = former.suspicion() == null ? spare : former.reusableAtMillis();
             if (former.withholding() != null) {
-                // The row has only the time of the wait's next check, because the wait advances with the BNG's accounting.
+                // The row has only the time of the wait's next check, because the wait advances with the BNG's
+                // accounting.
                 available = Long.MAX_VALUE;
             }
         }
