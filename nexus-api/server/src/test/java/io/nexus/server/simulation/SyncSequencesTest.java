@@ -74,6 +74,16 @@ class SyncSequencesTest {
     }
 
     @Test
+    void releaseOfACallingBng_withholdsItsPermanentAddress() {
+        String untimed = Isp.source(run, cluster, PoolSettings.DEFAULT, "untimed", List.of("10.0.1.0/30"), 0, 0);
+        table("a", call(ApiRequest.allocate("ann", untimed, "a", true)));
+        call(ApiRequest.releaseGateway("a", untimed));
+
+        assertThat(call(ApiRequest.allocate("bob", untimed, "c", true)).refusal())
+                .isEqualTo(Reason.POOL_EXHAUSTED);
+    }
+
+    @Test
     void standbyWhoseTableCrossesTheReleaseOfTheFailedBng_getsTheLease() {
         ApiReply running = allocate("a");
         TablePage crossing = read("b", running);

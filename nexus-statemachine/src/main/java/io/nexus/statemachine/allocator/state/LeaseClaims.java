@@ -555,7 +555,10 @@ public record LeaseClaims(BatchTransaction transaction) {
             return 0;
         }
         long deadline = claim.expiresAtMillis() + claim.leaseMillis();
-        if (claim.isAt(lease.attachment().gateway()) && lease.isSynchronized()) {
+        // The row of a permanent lease does not show whether its BNG synchronizes.
+        boolean synchronizes = lease.isSynchronized()
+                || (lease.type() == AllocType.PERMANENT && pool.bngs().claims().synchronizes(claim.gateway()));
+        if (claim.isAt(lease.attachment().gateway()) && synchronizes) {
             BngRow bng = pool.bngTable().get(Bng.ofApi(claim.gateway()));
             boolean wasSilent =
                     bng != null && claim.expiresAtMillis() - bng.heard().untilMillis() > 2 * SyncCommand.OUTAGE_MILLIS;
