@@ -11,7 +11,7 @@ final class ListingCodec {
     /** The type byte of both. */
     static final int TYPE = 157;
 
-    /** The type byte of a step of feature level 5, which ends with the period. */
+    /** The type byte of a step of feature level 5 or later, which ends with the period. */
     static final int STEP_5 = 175;
 
     /** The type byte of a survey and of its outcome. */
@@ -66,8 +66,8 @@ final class ListingCodec {
     }
 
     static void write(ByteWriter out, ListingStep step) {
-        boolean isLevel5 = step.requiredFeatureLevel() == FeatureLevel.LEVEL_5;
-        out.u8(isLevel5 ? STEP_5 : TYPE)
+        boolean hasPeriod = step.requiredFeatureLevel() >= FeatureLevel.LEVEL_5;
+        out.u8(hasPeriod ? STEP_5 : TYPE)
                 .vint31(step.action().ordinal())
                 .vint31(step.instance())
                 .string(step.label());
@@ -77,7 +77,7 @@ final class ListingCodec {
             PrefixCodec.write(each, entry.address());
             each.string(entry.subscriber());
         });
-        if (isLevel5) {
+        if (hasPeriod) {
             out.vint(step.periodMillis());
         }
     }
@@ -93,7 +93,7 @@ final class ListingCodec {
                 in.vint(),
                 ListCodec.read(in, 1, each -> new ListingStep.Entry(PrefixCodec.read(each), each.string())),
                 type == STEP_5 ? in.vint() : 0);
-        if ((type == STEP_5) != (step.requiredFeatureLevel() == FeatureLevel.LEVEL_5)) {
+        if ((type == STEP_5) != (step.requiredFeatureLevel() >= FeatureLevel.LEVEL_5)) {
             throw in.malformed("listing step has the type of another feature level");
         }
         return step;
