@@ -112,7 +112,7 @@ public final class BngCommand {
     @Command(
             name = "show",
             description = {
-                "Show a BNG with its pools, its last good session table and the last failure of one.",
+                "Show a BNG with its pools and session tables.",
                 "If several BNGs match, the command shows each of them."
             },
             footerHeading = "%nExamples:%n",

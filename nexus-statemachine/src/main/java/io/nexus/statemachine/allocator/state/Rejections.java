@@ -355,7 +355,7 @@ public final class Rejections {
                         + " Repeat the lost allocations, and"
                         + (pool.lostWrites().isLearning()
                                 ? " wait until `nexus pool show` says that the BNGs have reported. Then"
-                                : " then")
+                                : "")
                         + " run `nexus pool resume %s --accept-risk`.",
                 id,
                 id);

@@ -26,11 +26,13 @@ import io.nexus.server.service.directory.PoolDirectory;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.rows.BngPaths;
 import io.nexus.statemachine.rows.BngRow;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,9 +50,17 @@ final class BngStatusTest {
     private final PoolDirectory directory = (PoolDirectory) Proxy.newProxyInstance(
             getClass().getClassLoader(),
             new Class<?>[] {PoolDirectory.class},
-            (proxy, method, args) -> method.getName().equals("bngsIn")
-                    ? List.copyOf(rows.getOrDefault((Integer) args[0], Map.of()).values())
-                    : method.invoke(cluster.directory, args));
+            (proxy, method, args) -> switch (method.getName()) {
+                case "bngsIn" ->
+                    List.copyOf(rows.getOrDefault((Integer) args[0], Map.of()).values());
+                case "bngLinks" -> InvocationHandler.invokeDefault(proxy, method);
+                case "poolsOf" ->
+                    rows.entrySet().stream()
+                            .filter(pool -> pool.getValue().containsKey((Bng) args[0]))
+                            .collect(Collectors.toMap(
+                                    Map.Entry::getKey, pool -> pool.getValue().get((Bng) args[0])));
+                default -> method.invoke(cluster.directory, args);
+            });
     private final CallContextFactory contexts =
             CallContextFactories.of(directory, LocalCluster.deadline().resolver(), new CommandIds());
     private final BngQueryService service = new BngQueryService(
