@@ -288,6 +288,34 @@ final class BngSyncCommandTest {
     }
 
     @Test
+    void rowCutAtTheMargin_keepsTheAddressThatAFalseStopHasEnded() throws Exception {
+        connect(98, false);
+        report("Start", "ann", "10.0.0.100", "");
+        atLevel5(() -> sync(ExitCode.OK, COMPLETE + " --every 5m", "echo", "user98 10.0.0.98\nann    10.0.0.100"));
+        nexus.ok("release ann --pool homes");
+        sync(ExitCode.OK, COMPLETE + " --every 5m", "echo", "user98 10.0.0.98");
+
+        sync(ExitCode.OK, COMPLETE + " --every 5m", "echo", "user98 10.0.0.98\nanne   10.0.0.10");
+
+        assertThat(nexus.ok("explain 10.0.0.100")).contains("in the session listing of bng-1");
+    }
+
+    @Test
+    void sentenceBeforeTheRows_isHarmless_unlessReportingSessionsAreMissing() throws Exception {
+        for (int number = 2; number <= 5; number++) {
+            connect(number, false);
+        }
+        String rows = "no such command here\nuser2  10.0.0.2\nuser3  10.0.0.3\nuser4  10.0.0.4";
+
+        atLevel5(
+                () -> assertThat(sync(ExitCode.REFUSED, COMPLETE, "echo", rows)).contains("'no such command here'"));
+
+        nexus.ok("lookup user5");
+        assertThat(sync(ExitCode.OK, COMPLETE, "echo", rows + "\nuser5  10.0.0.5"))
+                .contains("4 agreed.");
+    }
+
+    @Test
     void rowsWithoutAnAddress_areRefusedOnlyIfTheirSessionsReportOne() throws Exception {
         String rows = "username,ip\nuser2,10.0.0.2\n";
         for (int number = 2; number <= 6; number++) {

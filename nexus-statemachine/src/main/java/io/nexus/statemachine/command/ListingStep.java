@@ -108,7 +108,9 @@ public record ListingStep(
         /** AGREED, for a lease that is newer than the writes that a learning pool has lost. The API calls it AGREED too. */
         AGREED_AFTER_LOSS,
         /** ON_TIME, and a PROTECT with the holder's name would agree and change nothing. The API calls it ON_TIME too. */
-        ON_TIME_UNCHANGED
+        ON_TIME_UNCHANGED,
+        /** ONLY_BNG, for an address that waits for tables. The API calls it ONLY_BNG too. */
+        ONLY_BNG_WAITING
     }
 
     /**

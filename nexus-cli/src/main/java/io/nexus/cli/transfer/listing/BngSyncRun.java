@@ -81,7 +81,7 @@ public final class BngSyncRun {
             comparison.compare(listing);
             BngSyncResult result = judgeAndApply(
                     comparison,
-                    survey.getOptedIn(),
+                    survey,
                     known.learning().stream().filter(selected::contains).collect(Collectors.toSet()),
                     IgnoredAddresses.find(
                             listing, visited.stream().map(pool -> pool.pool).toList(), selected, pools));
@@ -96,16 +96,16 @@ public final class BngSyncRun {
     }
 
     private BngSyncResult judgeAndApply(
-            ListingComparison comparison, boolean isOptedIn, Set<String> learning, IgnoredAddresses ignored) {
+            ListingComparison comparison, ListingResponse survey, Set<String> learning, IgnoredAddresses ignored) {
         boolean isIdle = options.periodSeconds() != 0 && comparison.rows().isEmpty();
-        if (!isOptedIn && !options.isForced()) {
+        if (!survey.getOptedIn() && !options.isForced()) {
             List<BngStatus> found = client.bngsCalled(options.bng());
             refuseBngOnApi(found);
             if (found.isEmpty() && !isIdle) {
                 requireTraceOfBng(comparison.rows());
             }
         }
-        List<String> doubts = comparison.doubts(learning);
+        List<String> doubts = comparison.doubts(learning, survey.getNamesakeLeases());
         boolean isRefused = options.isComplete() && !options.isForced() && !doubts.isEmpty();
         if (options.applies()) {
             comparison.protect(!isRefused);

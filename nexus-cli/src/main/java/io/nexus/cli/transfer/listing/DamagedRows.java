@@ -45,8 +45,10 @@ final class DamagedRows {
      * @param cut the missing addresses of which the listing may show the beginning
      * @param unshown the missing addresses whose holder has a row without any address
      * @param open the fragments that may be any address that begins with them
+     * @param unexpected the valid addresses at the margin that the BNG does not hold, which may be the beginning of one that a false Stop has ended
      */
-    record Meanings(Set<String> cut, Set<String> unshown, Collection<AddressFragment> open) {}
+    record Meanings(
+            Set<String> cut, Set<String> unshown, Collection<AddressFragment> open, List<AddressFragment> unexpected) {}
 
     /** @param lines the listing as it was printed; {@link #clean} must then get each of them in turn */
     DamagedRows(List<String> lines) {
@@ -237,16 +239,20 @@ final class DamagedRows {
             }
         });
         Set<String> seen = new HashSet<>();
+        List<AddressFragment> unexpected = new ArrayList<>();
         for (AddressFragment fragment : atMargin) {
             if (!seen.add(fragment.text()) && !fragment.text().contains(":")) {
                 open.putIfAbsent(fragment.text(), fragment);
             } else if (!isAgreed.test(fragment.text())) {
                 cut.addAll(beginningWith(fragment.text(), missing));
+                if (!fragment.text().contains(":")) {
+                    unexpected.add(fragment);
+                }
             }
         }
         open.keySet().forEach(text -> cut.addAll(beginningWith(text, missing)));
         unshown.removeAll(cut);
-        return new Meanings(cut, unshown, open.values());
+        return new Meanings(cut, unshown, open.values(), unexpected);
     }
 
     private static Set<String> beginningWith(String text, NavigableMap<String, String> addresses) {

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -66,6 +67,9 @@ final class ListingComparison {
 
     private boolean isEmpty;
 
+    /** A sentence before the rows may be the error of another command, whose sessions are then missing. */
+    private String unknownTitle = "";
+
     private record Line(String subscriber, long key) {
         static Line of(ListingFinding finding) {
             return new Line(finding.getSubscriberId(), finding.getLine());
@@ -95,6 +99,7 @@ final class ListingComparison {
         if (isEmpty) {
             listing.requireTable();
         }
+        unknownTitle = listing.unknownTitle();
         DamagedRows.Meanings meanings = interpretDamagedRows(listing, missing);
         rows.keySet().removeIf(pool -> !selected.contains(pool.pool.id()));
         rows.forEach((pool, ofPool) -> {
@@ -109,8 +114,9 @@ final class ListingComparison {
         });
         rows.forEach((pool, ofPool) -> missing.getOrDefault(pool, List.of()).forEach(finding -> {
             Result result = judgeMissing(pool, finding);
-            boolean isUnshown =
-                    result == Result.ONLY_NEXUS && meanings.unshown().contains(finding.getIp());
+            boolean isUnshown = result == Result.ONLY_NEXUS
+                    && (meanings.unshown().contains(finding.getIp())
+                            || (!unknownTitle.isEmpty() && isReporting(finding)));
             boolean isDoubtful = isUnshown || meanings.cut().contains(finding.getIp());
             unshownReporting += isUnshown && isReporting(finding) ? 1 : 0;
             ofPool.add(new ListingRow(pool.pool.id(), isDoubtful ? Result.DOUBTFUL : result, "", finding, false));
@@ -120,7 +126,8 @@ final class ListingComparison {
                         || (row.result() == Result.UNUSED && !row.finding().getReported()))
                 .filter(row -> !is(row.finding(), Verdict.OVERDUE))
                 .count()));
-        keepPossibleAddresses(listing.damagedRows(), meanings.open());
+        keepPossibleAddresses(listing.damagedRows(), meanings.open(), finding -> !is(finding, Verdict.CONFLICT));
+        keepPossibleAddresses(listing.damagedRows(), meanings.unexpected(), ListingFinding::getWaiting);
     }
 
     /** A holder's name says nothing about a missing address if the listing has another address of that holder and kind. */
@@ -128,16 +135,14 @@ final class ListingComparison {
             SessionListing listing, Map<PoolListing, List<ListingFinding>> missing) {
         Set<String> agreed = new HashSet<>();
         Map<RadiusAttribute, Set<String>> listedHolders = new EnumMap<>(RadiusAttribute.class);
-        if (missing.values().stream().anyMatch(findings -> !findings.isEmpty())) {
-            rows.forEach((pool, ofPool) -> ofPool.stream()
-                    .filter(row -> row.result() == Result.AGREED || row.result() == Result.REPLACED)
-                    .forEach(row -> {
-                        agreed.add(row.finding().getIp());
-                        listedHolders
-                                .computeIfAbsent(pool.kind(), kind -> new HashSet<>())
-                                .add(row.finding().getSubscriberId());
-                    }));
-        }
+        rows.forEach((pool, ofPool) -> ofPool.stream()
+                .filter(row -> row.result() == Result.AGREED || row.result() == Result.REPLACED)
+                .forEach(row -> {
+                    agreed.add(row.finding().getIp());
+                    listedHolders
+                            .computeIfAbsent(pool.kind(), kind -> new HashSet<>())
+                            .add(row.finding().getSubscriberId());
+                }));
         NavigableMap<String, String> holders = new TreeMap<>();
         missing.forEach((pool, findings) -> findings.forEach(finding -> holders.put(
                 finding.getIp(),
@@ -151,7 +156,8 @@ final class ListingComparison {
      * Adds the other addresses that unfinished ones could be, because a false Stop or a restore may have ended the lease of such a
      * row. An address that is leased at another BNG is protected already.
      */
-    private void keepPossibleAddresses(DamagedRows damaged, Collection<AddressFragment> fragments) {
+    private void keepPossibleAddresses(
+            DamagedRows damaged, Collection<AddressFragment> fragments, Predicate<ListingFinding> isPossible) {
         Map<PoolListing, Set<String>> possible = new HashMap<>();
         int count = 0;
         for (AddressFragment fragment : fragments) {
@@ -174,7 +180,7 @@ final class ListingComparison {
             if (ips != null) {
                 ofPool.forEach(row -> ips.remove(row.finding().getIp()));
                 pool.send(Action.COMPARE, ips.stream().map(ip -> entry(ip, "")).toList()).stream()
-                        .filter(finding -> !is(finding, Verdict.CONFLICT))
+                        .filter(isPossible)
                         .forEach(finding ->
                                 ofPool.add(new ListingRow(pool.pool.id(), Result.DOUBTFUL, "", finding, false)));
             }
@@ -297,8 +303,12 @@ final class ListingComparison {
         return rows.values().stream().flatMap(List::stream).toList();
     }
 
-    /** Returns the signs that the listing is cut short, as sentences. */
-    public List<String> doubts(Set<String> learningPools) {
+    /**
+     * Returns the signs that the listing is cut short, as sentences.
+     *
+     * @param namesakeLeases if the BNG's name may mean several routers, the leases of the smallest one; otherwise 0
+     */
+    public List<String> doubts(Set<String> learningPools, long namesakeLeases) {
         List<ListingFinding> missing = rows().stream()
                 .filter(row -> row.result() == Result.ONLY_NEXUS)
                 .map(ListingRow::finding)
@@ -328,6 +338,13 @@ final class ListingComparison {
         }
         if (onTime > tolerated(shown)) {
             doubts.add("The listing lacks " + Plurals.count(onTime, "session") + " that reported on time.");
+        } else if (!unknownTitle.isEmpty() && onTime > shown * MISSING_PERCENT_MAX / 100) {
+            doubts.add("The listing lacks " + Plurals.count(onTime, "session")
+                    + " that reported on time, and begins with what may be an error message: " + unknownTitle + ".");
+        } else if (namesakeLeases != 0 && onTime > 0 && unlistedCount() >= namesakeLeases) {
+            doubts.add(
+                    "The BNG's packets come from several source addresses, and the listing may lack all sessions of one."
+                            + " If these are different routers, name each by its source address in `nexus bng list`.");
         } else if (trustsLeases && missing.size() > Math.max(MISSING_TOLERATED, shown) && !isAccountingIntact()) {
             doubts.add("The listing lacks more of the BNG's addresses than it shows.");
         }
@@ -342,6 +359,10 @@ final class ListingComparison {
             }
         });
         return doubts;
+    }
+
+    private long unlistedCount() {
+        return uses.stream().filter(use -> !use.isListed).count();
     }
 
     /**

@@ -146,6 +146,14 @@ public final class SessionListing {
         return doubts;
     }
 
+    /** Returns the {@linkplain TableOutline#firstUnknownTitle unknown sentence before the rows} in quotes, or else an empty text. */
+    String unknownTitle() {
+        return outline.firstUnknownTitle().stream()
+                .mapToObj(index -> TerminalText.quote(text.lines().get(index).strip()))
+                .findFirst()
+                .orElse("");
+    }
+
     /** Throws a {@link CommandException} that quotes the text, unless the text is empty or has a heading, a row or a total of 0. */
     void requireTable() {
         if (!outline.isTable()) {

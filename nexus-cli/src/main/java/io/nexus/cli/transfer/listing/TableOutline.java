@@ -25,9 +25,12 @@ final class TableOutline {
 
     /** What BNGs and ssh print around the rows of a whole table: counts, legends, notices, the time, and SR OS' blocks. */
     private static final Pattern DECORATION = Pattern.compile(
-            "\\h*+(?:(?i:.*\\b(?:total|number|users|subscribers|sessions|hosts)\\b[^:]*+:\\h*+\\d++\\h*+$)|Info: |[A-Z] - "
+            "\\h*+(?:(?i:.*\\b(?:total|number|users|subscribers|sessions|hosts)\\b[^:]*+:\\h*+\\d++\\h*+$)|Info: |[A-Z]{1,2} - "
                     + "|Codes: |.*\\[Y/N]|\\w{3} \\w{3} ++\\d++ \\d\\d:|Active Subscribers|Subscriber \\S++ ?\\(|\\(\\d++\\) SLA "
                     + "|\\* indicates |(?:Shared c|C)onnection to \\S++ closed|(?:logout|quit|exit)\\h*+$)");
+
+    /** IOS XR prints the time before the output of every command, even if that is empty. */
+    private static final Pattern TIME = Pattern.compile("\\w{3} \\w{3} ++\\d++ [\\d:.]++ \\w++\\h*+");
 
     private static final Pattern TOTAL = Pattern.compile(
             "(?i)\\h*+(?:total(?: (users|sessions)| subscribers)?|(?:number|no\\.) of (?:active )?(subscribers|sessions))"
@@ -40,6 +43,8 @@ final class TableOutline {
 
     private final List<String> lines;
     private final List<Sentence> sentences = new ArrayList<>();
+
+    private final List<Integer> unknownTitles = new ArrayList<>();
 
     /** How many sentences with each first word are followed by a row of the same command. */
     private final Map<String, Integer> amongRows = new HashMap<>();
@@ -76,7 +81,7 @@ final class TableOutline {
         this.lines = lines;
         for (int index = 0; index < lines.size(); index++) {
             String line = lines.get(index);
-            if (line.isBlank()) {
+            if (line.isBlank() || (isBlank && TIME.matcher(line).matches())) {
                 continue;
             }
             isBlank = false;
@@ -112,7 +117,12 @@ final class TableOutline {
 
     private void dropTitles() {
         if (!hasCommandRows) {
-            sentences.subList(pending, sentences.size()).clear();
+            List<Sentence> titles = sentences.subList(pending, sentences.size());
+            titles.stream()
+                    .mapToInt(title -> title.line)
+                    .filter(this::isUnknown)
+                    .forEach(unknownTitles::add);
+            titles.clear();
         }
     }
 
@@ -210,9 +220,17 @@ final class TableOutline {
         return sentences.stream()
                 .filter(sentence -> amongRows.getOrDefault(sentence.firstWord, 0) < (sentence.precedesRow ? 2 : 1))
                 .mapToInt(sentence -> sentence.line)
-                .filter(index ->
-                        !DECORATION.matcher(lines.get(index)).lookingAt() && !showsTable(lines.get(index), "?"))
+                .filter(this::isUnknown)
                 .findFirst();
+    }
+
+    /** Returns the index of the first unknown sentence before rows. It is a banner, or the error of a command that should have printed rows. */
+    OptionalInt firstUnknownTitle() {
+        return unknownTitles.stream().mapToInt(Integer::intValue).findFirst();
+    }
+
+    private boolean isUnknown(int index) {
+        return !DECORATION.matcher(lines.get(index)).lookingAt() && !showsTable(lines.get(index), "?");
     }
 
     /** Returns whether the text is empty, or has a heading, a row or a total of 0. */

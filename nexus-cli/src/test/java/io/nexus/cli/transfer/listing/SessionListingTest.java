@@ -213,13 +213,35 @@ class SessionListingTest {
                 " 0 R name=ann service=pppoe uptime=1m\n",
                 "Interface       IP Address/VLAN ID   User Name   LS:RI\n",
                 "Total subscribers: 0, Active Subscribers: 0\n",
-                "Tue Dec 15 08:00:00.123 UTC\nCodes: IN - Initialize, CN - Connecting,\n       ID - Idle, ED - End\n\n"
-                        + "Type     Interface     State     Subscriber IP Addr / Prefix\n"
-                        + "                                 LNS Address (Vrf)\n-----\n",
-                "Authorized use only\nA:bng-1# show service active-subscribers\n===\nActive Subscribers\n===\n"
-                        + "Number of active subscribers : 0\nA:bng-1# logout\n",
-                "The last login was from 192.0.2.50.\nAuthorized use only\n<bng-1>screen-length 0 temporary\n"
-                        + "Info: The setting is temporary.\n<bng-1>display access-user\nInfo: No online user!\n<bng-1>quit\nGood bye\n",
+                """
+                Tue Dec 15 08:00:00.123 UTC
+                Codes: IN - Initialize, CN - Connecting,
+                       ID - Idle, ED - End
+
+                Type     Interface     State     Subscriber IP Addr / Prefix
+                                                 LNS Address (Vrf)
+                -----
+                """,
+                """
+                Authorized use only
+                A:bng-1# show service active-subscribers
+                ===
+                Active Subscribers
+                ===
+                Number of active subscribers : 0
+                A:bng-1# logout
+                """,
+                """
+                The last login was from 192.0.2.50.
+                Authorized use only
+                <bng-1>screen-length 0 temporary
+                Info: The setting is temporary.
+                <bng-1>display access-user
+                Info: No online user!
+                <bng-1>quit
+                Good bye
+                """,
+                "Tue Dec 15 08:00:00.123 UTC\n",
                 "192.0.2.7\n"
             })
     void tableWithoutAnAddressOfThePools_isRecognized(String text) throws IOException {

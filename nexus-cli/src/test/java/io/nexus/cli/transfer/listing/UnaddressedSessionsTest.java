@@ -33,19 +33,27 @@ final class UnaddressedSessionsTest {
 
         ListingComparison comparison = compare(table, pool("10.0.0.", 2, 2, 6));
 
-        assertThat(comparison.doubts(Set.of())).isEmpty();
+        assertThat(comparison.doubts(Set.of(), 0)).isEmpty();
         assertThat(comparison.rows()).map(ListingRow::result).containsOnly(Result.AGREED, Result.UNUSED);
     }
 
     @Test
     void sameTable_isRefusedIfTheSessionsReportTheirAddresses() throws IOException {
-        assertThat(compare(ADDRESSED, pool("10.0.0.", 2, 6, 6)).doubts(Set.of()))
+        assertThat(compare(ADDRESSED, pool("10.0.0.", 2, 6, 6)).doubts(Set.of(), 0))
                 .containsExactly("The listing lacks 4 sessions that reported on time.");
     }
 
     @Test
+    void fewMissingSessions_refuseTheTableOnlyIfTheyMayBeAllOfAnotherRouter() throws IOException {
+        ListingComparison comparison = compare(ADDRESSED + "user3,10.0.0.3\n", pool("10.0.0.", 2, 5, 5));
+
+        assertThat(comparison.doubts(Set.of(), 3)).isEmpty();
+        assertThat(comparison.doubts(Set.of(), 2)).singleElement().asString().contains("several source addresses");
+    }
+
+    @Test
     void tableWithoutAnyAddress_counts() throws IOException {
-        assertThat(compare("username,ip\nuser2,\n", pool("10.0.0.", 2, 0, 2)).doubts(Set.of()))
+        assertThat(compare("username,ip\nuser2,\n", pool("10.0.0.", 2, 0, 2)).doubts(Set.of(), 0))
                 .isEmpty();
     }
 

@@ -10,7 +10,7 @@ class Level5SegmentRules extends SegmentRules {
     }
 
     @Override
-    public boolean shortensListings() {
+    public boolean detailsListings() {
         return false;
     }
 

@@ -23,8 +23,8 @@ public class SegmentRules {
         return true;
     }
 
-    /** A scan for a listing reads no suspect or marked address of another BNG, and says which addresses need no further step. */
-    public boolean shortensListings() {
+    /** A scan for a listing reads no suspect or marked address of another BNG, and the findings say which addresses are unchanged or waiting. */
+    public boolean detailsListings() {
         return true;
     }
 

@@ -95,7 +95,16 @@ final class ListedAddress {
 
     /* --------------- a listed address --------------- */
 
-    Verdict judgeListed(String name) {
+    Verdict compare(String name) {
+        Verdict verdict = judgeListed(name);
+        return verdict == Verdict.ONLY_BNG
+                        && pool.waits().contains(unit.unit())
+                        && transaction.rules().detailsListings()
+                ? Verdict.ONLY_BNG_WAITING
+                : verdict;
+    }
+
+    private Verdict judgeListed(String name) {
         if (unit.isAllocated() && isOfHolder(unit.row(), name)) {
             return transaction.rules().qualifiesAgreedAddresses() ? judgeHolders(unit.row()) : Verdict.AGREED;
         }
@@ -291,7 +300,7 @@ final class ListedAddress {
     /** Most addresses of a regular table are unchanged. Saying so in the scan spares them two further reads. */
     Verdict judgeScanned() {
         Verdict verdict = judgeMissing();
-        if (verdict != Verdict.ON_TIME || !transaction.rules().shortensListings()) {
+        if (verdict != Verdict.ON_TIME || !transaction.rules().detailsListings()) {
             return verdict;
         }
         OptInRow optIn = pool.optedIn().get(step.label());

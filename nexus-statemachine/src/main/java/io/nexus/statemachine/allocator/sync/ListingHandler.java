@@ -127,12 +127,12 @@ record ListingHandler(SyncHandler.Context context, LearningHandler learning, Poo
             case PROTECT -> address.protect(name);
             case END_MISSING, END_MARKS -> address.endMissing();
             case END_REPLACED -> address.endReplaced();
-            default -> address.judgeListed(name);
+            default -> address.compare(name);
         };
     }
 
     private Outcome scan() {
-        RoaringBitmap units = context.transaction().rules().shortensListings()
+        RoaringBitmap units = context.transaction().rules().detailsListings()
                 ? pool.bngs().doubtfulAt(bng -> ListingMark.isCalled(bng, step.label()))
                 : RoaringBitmap.or(pool.holds().suspects(), pool.bngs().marked());
         units.or(pool.gatewayIds().unitsOf(step.label()));

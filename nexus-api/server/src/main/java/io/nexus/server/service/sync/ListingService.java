@@ -49,6 +49,11 @@ public final class ListingService {
             String label = validLabel(request, context);
             return request.getStep().equals(SegmentListingStep.SURVEY)
                     ? spaces.survey(request, label, context)
+                            .thenCombine(
+                                    identify(label, Action.COMPARE, context),
+                                    (survey, sender) -> survey.toBuilder()
+                                            .setNamesakeLeases(sender.namesakeLeases())
+                                            .build())
                     : serve(request, label, EnumSet.range(Action.BEGIN, Action.COMPARE), context);
         });
     }
@@ -126,14 +131,14 @@ public final class ListingService {
                 });
     }
 
-    /** One BNG's listing must not end the sessions of another with the same name. The steps that go to every pool skip the search. */
-    private CompletableFuture<TableSender> identify(String label, Action action, CallContext context) {
+    /** One BNG's listing must not end the sessions of another with the same name. The steps that store no identity and judge no listed address skip the search. */
+    private CompletableFuture<ListingSender> identify(String label, Action action, CallContext context) {
         if (action == Action.BEGIN || action == Action.SCAN || action == Action.OPT_OUT) {
-            return CompletableFuture.completedFuture(TableSender.named(label));
+            return CompletableFuture.completedFuture(ListingSender.named(label));
         }
         return bngs.called(label, context)
                 .thenApply(called ->
-                        TableSender.of(label, called, router.featureLevel(), context.directory(), bngs.nowMillis()));
+                        ListingSender.of(label, called, router.featureLevel(), context.directory(), bngs.nowMillis()));
     }
 
     private static ListingStep step(
@@ -182,6 +187,7 @@ public final class ListingService {
             ListingStep.Verdict verdict = switch (finding.verdict()) {
                 case AGREED_AFTER_LOSS -> ListingStep.Verdict.AGREED;
                 case ON_TIME_UNCHANGED -> ListingStep.Verdict.ON_TIME;
+                case ONLY_BNG_WAITING -> ListingStep.Verdict.ONLY_BNG;
                 default -> finding.verdict();
             };
             response.addFindingsBuilder()
@@ -191,6 +197,7 @@ public final class ListingService {
                                     : finding.address().toString())
                     .setVerdict(verdict.name())
                     .setBeganAfterLoss(finding.verdict() == ListingStep.Verdict.AGREED_AFTER_LOSS)
+                    .setWaiting(finding.verdict() == ListingStep.Verdict.ONLY_BNG_WAITING)
                     .setUnchanged(finding.verdict() == ListingStep.Verdict.ON_TIME_UNCHANGED)
                     .setSubscriberId(finding.subscriber())
                     .setGatewayId(finding.gateway())

@@ -319,7 +319,11 @@ class RadiusListingTest extends RadiusSessionTestBase {
         RadiusLine cid = from(3, "cid", 3).login();
         pass(1, 130, ann);
         assertThat(new Listing("bng-1").apply("END_MISSING", bob.ip())).containsExactly("RECENT");
-        pass(1, 1_200, ann);
+        ListingRequest survey =
+                ListingRequest.newBuilder().setBng("bng-1").setStep("SURVEY").build();
+        assertThat(service.compare(survey, LocalCluster.deadline()).join().getNamesakeLeases())
+                .isEqualTo(1);
+        pass(1, 2_500, ann);
 
         assertThat(new Listing("bng-1").apply("END_MISSING", ann.ip(), bob.ip(), cid.ip()))
                 .containsExactly("ENDED", "ENDED", "ENDED");

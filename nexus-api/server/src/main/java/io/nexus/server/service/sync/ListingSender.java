@@ -10,6 +10,7 @@ import io.nexus.statemachine.model.ListingMark;
 import io.nexus.statemachine.rows.LearningRow;
 import java.util.Comparator;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -18,17 +19,17 @@ import java.util.concurrent.TimeUnit;
  * with copied settings. Nexus cannot tell which, so the listing counts, but takes only the steps that are safe in both cases.
  *
  * @param identity the identity that marks and opt-ins store
- * @param hasNamesakes several of those BNGs {@linkplain #mayBeRunning may be running routers}
+ * @param namesakeLeases if several of those BNGs {@linkplain #mayBeRunning may be running routers}, the leases of the smallest; otherwise 0
  */
-record TableSender(Bng identity, boolean hasNamesakes) {
+record ListingSender(Bng identity, long namesakeLeases) {
     private static final long QUIET_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
-    static TableSender named(String label) {
-        return new TableSender(Bng.named(label), false);
+    static ListingSender named(String label) {
+        return new ListingSender(Bng.named(label), 0);
     }
 
     /** @param called the BNGs of which an identity has the label */
-    static TableSender of(
+    static ListingSender of(
             String label, List<BngStatus> called, int featureLevel, PoolDirectory directory, long nowMillis) {
         List<Bng> identities = called.stream()
                 .sorted(Comparator.comparingLong(BngStatus::leases).reversed())
@@ -41,22 +42,26 @@ record TableSender(Bng identity, boolean hasNamesakes) {
                 identities.size() > 1 && (featureLevel < FeatureLevel.LEVEL_6 || !mayBeOneRouter(identities))
                         ? "Several BNGs have this name or address. Choose one that is unique in `nexus bng list`."
                         : null);
-        long running = called.stream()
+        LongSummaryStatistics running = called.stream()
                 .filter(bng -> mayBeRunning(bng, directory, nowMillis))
-                .count();
-        return identities.isEmpty() ? named(label) : new TableSender(identities.get(0), running > 1);
+                .mapToLong(bng -> Math.max(1, bng.leases()))
+                .summaryStatistics();
+        return identities.isEmpty()
+                ? named(label)
+                : new ListingSender(identities.get(0), running.getCount() > 1 ? running.getMin() : 0);
     }
 
     /**
      * False for the trace of a few packets that took another proxy: no session has reported twice from this source, and nothing has come
-     * from it for some time. Lost writes may have erased what a router had shown, so that time begins again when a pool has lost writes.
+     * from it for ten minutes and two accounting intervals. Lost writes may have erased what a router had shown, so that time begins again when a pool has lost writes.
      */
     private static boolean mayBeRunning(BngStatus bng, PoolDirectory directory, long nowMillis) {
         return bng.pools().stream().anyMatch(part -> {
             LearningRow learning = directory.learning(part.pool().instance());
             long lostUntilMillis = learning == null ? 0 : learning.loss().endedMillis();
             return part.observedMillis() > 0
-                    || nowMillis - Math.max(part.reportedAtMillis(), lostUntilMillis) < QUIET_MILLIS;
+                    || nowMillis - Math.max(part.reportedAtMillis(), lostUntilMillis)
+                            < Math.max(QUIET_MILLIS, 2 * part.requestedMillis());
         });
     }
 
@@ -69,7 +74,7 @@ record TableSender(Bng identity, boolean hasNamesakes) {
      * learning pool's wait for accounting.
      */
     Action permitted(Action requested) {
-        if (!hasNamesakes) {
+        if (namesakeLeases == 0) {
             return requested;
         }
         return switch (requested) {
