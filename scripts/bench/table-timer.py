@@ -9,6 +9,7 @@ import http.client
 import json
 import os
 import resource
+import signal
 import subprocess
 import sys
 import tempfile
@@ -175,6 +176,7 @@ def main() -> None:
     options = parser.parse_args()
     if not 1 <= options.bngs <= options.sessions <= options.bngs * SESSIONS_PER_BNG_MAX:
         parser.error(f"each BNG needs from 1 to {SESSIONS_PER_BNG_MAX} sessions")
+    signal.signal(signal.SIGTERM, lambda number, frame: sys.exit(128 + number))  # so that the nodes are stopped
     with tempfile.TemporaryDirectory() as directory:
         cluster = Cluster(options.launcher, Path(directory), options.port)
         try:
