@@ -4,10 +4,6 @@ import static io.nexus.cli.doctor.Finding.Check.CERTIFICATES;
 
 import io.nexus.api.v1.CertificateSummary;
 import io.nexus.api.v1.NodeReport;
-import io.nexus.cli.doctor.Finding.Severity;
-import io.nexus.cluster.common.Warning.Kind;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,34 +11,19 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Checks that no certificate is about to expire, and that the nodes agree on CAs and CRLs. The handshakes of
+ * Checks that the nodes agree on CAs and CRLs. Each node warns of its own expiring certificates. The handshakes of
  * {@link PortCheck} verify names and chains.
  */
 final class CertificateCheck {
-    private static final Duration EXPIRY_NOTICE = Duration.ofDays(14);
     private static final int FINGERPRINT_LENGTH = 8;
 
     private CertificateCheck() {}
-
-    /** One certificate, whatever its usages. */
-    private record Expiring(String subject, boolean isAuthority, Instant expiry) {}
 
     static List<Finding> findings(Survey survey) {
         List<NodeSurvey> nodes = survey.reporting().stream()
                 .filter(node -> node.requireReport().getCertificatesCount() > 0)
                 .toList();
         List<Finding> findings = new ArrayList<>();
-        Phrases.namesBy(
-                        nodes,
-                        node -> node.requireReport().getCertificatesList().stream()
-                                .map(certificate -> new Expiring(
-                                        certificate.getSubject(),
-                                        certificate.getUsage().endsWith("ca"),
-                                        Instant.ofEpochMilli(certificate.getExpiresAtMs())))
-                                .filter(certificate -> certificate
-                                        .expiry()
-                                        .isBefore(survey.time().plus(EXPIRY_NOTICE))))
-                .forEach((certificate, names) -> findings.add(expiry(certificate, names, survey.time())));
 
         Map<String, List<String>> authorities = fingerprints(nodes, report -> authorities(report, "ca"));
         Map<String, List<String>> clientAuthorities = fingerprints(nodes, report -> authorities(report, "client_ca"));
@@ -55,22 +36,6 @@ final class CertificateCheck {
                 "CRLs in security.tls_crl",
                 fingerprints(nodes, report -> report.getCrlSha256List().stream()));
         return findings;
-    }
-
-    private static Finding expiry(Expiring certificate, List<String> names, Instant now) {
-        boolean hasExpired = certificate.expiry().isBefore(now);
-        return new Finding(
-                hasExpired ? Severity.FAILURE : Severity.WARNING,
-                CERTIFICATES,
-                names,
-                (certificate.isAuthority() ? "The CA " : "The certificate ") + certificate.subject() + " on "
-                        + Phrases.list(names) + (hasExpired ? " expired at " : " expires at ") + certificate.expiry()
-                        + ".",
-                (certificate.isAuthority()
-                                ? "Replace it with `nexus cert rotate-ca`"
-                                : "Renew it with `nexus cert renew`")
-                        + " or your own CA's tools, and copy the files. Nodes reload them without a restart.",
-                Kind.CERTIFICATE_EXPIRY);
     }
 
     private static Stream<String> authorities(NodeReport report, String usage) {

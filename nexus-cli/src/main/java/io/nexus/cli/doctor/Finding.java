@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * A problem and its remedy.
  *
  * @param nodes the names of the nodes that need attention; empty if the problem belongs to none
- * @param action empty only if {@code problem} quotes a node's warning that includes the remedy
+ * @param action empty only if {@code problem} quotes a node's warning that has no remedy
  * @param covers the kind of the nodes' warnings that report the same problem; null if there is none
  */
 public record Finding(

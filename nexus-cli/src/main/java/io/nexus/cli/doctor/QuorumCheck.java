@@ -3,21 +3,21 @@ package io.nexus.cli.doctor;
 import static io.nexus.cli.doctor.Finding.Check.QUORUM;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
+import static java.util.stream.Collectors.toSet;
 
 import io.nexus.api.v1.SegmentStatus;
 import io.nexus.api.v1.StatusResponse;
-import io.nexus.cluster.common.Warning.Kind;
 import io.nexus.server.service.cluster.ClusterService;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
-/** Checks that each Raft group has a running majority of its voting replicas, and a leader. An unused single-replica
- * segment needs neither. */
+/**
+ * Finds the Raft groups for which no node names a running leader. The nodes themselves warn of a group without a quorum,
+ * and an unused single-replica segment needs no leader.
+ */
 final class QuorumCheck {
     private QuorumCheck() {}
 
@@ -36,45 +36,26 @@ final class QuorumCheck {
         Map<Integer, List<SegmentStatus>> viewsBySegment = statuses.stream()
                 .flatMap(status -> status.getSegmentsList().stream())
                 .collect(groupingBy(SegmentStatus::getSegment, TreeMap::new, toList()));
-        List<String> withoutQuorum = new ArrayList<>();
+        Set<Integer> withoutQuorum = statuses.stream()
+                .flatMap(status -> status.getWarningDetailsList().stream())
+                .flatMap(warning -> warning.getUnavailableSegmentsList().stream())
+                .collect(toSet());
         List<String> withoutLeader = new ArrayList<>();
-        Set<String> missing = new TreeSet<>();
         viewsBySegment.forEach((segment, views) -> {
-            if (views.stream().anyMatch(view -> view.getCondition().equals(ClusterService.UNUSED))) {
-                return;
-            }
-            String label = segment == 0 ? "meta" : segment.toString();
-            List<String> voters = views.stream()
-                    .max(Comparator.comparingLong(SegmentStatus::getTerm))
-                    .orElseThrow()
-                    .getMembersList();
-            List<String> absent =
-                    voters.stream().filter(id -> !isRunning(survey, id)).toList();
-            if (!absent.isEmpty() && absent.size() * 2 >= voters.size()) {
-                withoutQuorum.add(label);
-                absent.forEach(
-                        id -> missing.add(survey.byId(id).map(NodeSurvey::name).orElse(id)));
-            } else if (views.stream().noneMatch(view -> isRunning(survey, view.getOwner()))) {
-                withoutLeader.add(label);
+            if (!withoutQuorum.contains(segment)
+                    && views.stream()
+                            .noneMatch(view -> view.getCondition().equals(ClusterService.UNUSED)
+                                    || isRunning(survey, view.getOwner()))) {
+                withoutLeader.add(segment == 0 ? "meta" : segment.toString());
             }
         });
-        if (!withoutQuorum.isEmpty()) {
-            findings.add(Finding.failure(
-                            QUORUM,
-                            List.copyOf(missing),
-                            "Writes fail, because " + segments(withoutQuorum, viewsBySegment.size())
-                                    + " no quorum without " + Phrases.list(List.copyOf(missing)) + ".",
-                            "Bring the missing nodes back. Only if their data is lost for good, follow"
-                                    + " docs/operations/disaster-recovery.md.")
-                    .covering(Kind.NO_MAJORITY));
-        }
         if (!withoutLeader.isEmpty()) {
             findings.add(
                     Finding.failure(
                             QUORUM,
                             List.of(),
                             "Writes fail, because " + segments(withoutLeader, viewsBySegment.size()) + " no leader.",
-                            "An election takes a few seconds. If this lasts, open the Raft ports between the nodes and read their logs."));
+                            "An election takes a few seconds. If this lasts, start the nodes that are down, open the Raft ports between the nodes, and read their logs."));
         }
     }
 

@@ -33,14 +33,27 @@ final class WarningCheck {
     private WarningCheck() {}
 
     /** Nodes that report the same text share one finding. */
-    private record Quote(Check check, String message) {
+    private record Quote(Severity severity, Check check, String summary, String remedy) {
+        static Quote of(WarningDetail warning) {
+            Check check = warning.getUnavailableSegmentsCount() > 0
+                    ? Check.QUORUM
+                    : CHECKS.getOrDefault(warning.getKind(), Check.WARNINGS);
+            return new Quote(
+                    warning.getCritical() || check == Check.QUORUM ? Severity.FAILURE : Severity.WARNING,
+                    check,
+                    warning.getSummary().isEmpty()
+                            ? warning.getMessage()
+                            : warning.getSummary(), // 0.5.0 sends no summary
+                    warning.getRemedy());
+        }
+
         Finding finding(List<String> reporters) {
             return new Finding(
-                    check == Check.QUORUM ? Severity.FAILURE : Severity.WARNING,
+                    severity,
                     check,
                     reporters,
-                    "Reported by " + Phrases.list(reporters) + ": " + Phrases.sentence(message),
-                    "");
+                    "Reported by " + Phrases.list(reporters) + ": " + Phrases.sentence(summary),
+                    remedy);
         }
     }
 
@@ -50,8 +63,7 @@ final class WarningCheck {
                         survey.responding(),
                         node -> node.requireStatus().getWarningDetailsList().stream()
                                 .filter(warning -> others.stream().noneMatch(other -> covers(other, warning, survey)))
-                                .map(warning -> new Quote(
-                                        CHECKS.getOrDefault(warning.getKind(), Check.WARNINGS), warning.getMessage())))
+                                .map(Quote::of))
                 .forEach((quote, reporters) -> findings.add(quote.finding(reporters)));
         return findings;
     }
@@ -59,6 +71,7 @@ final class WarningCheck {
     private static boolean covers(Finding finding, WarningDetail warning, Survey survey) {
         Kind kind = finding.covers();
         return kind != null
+                && !warning.getCritical()
                 && kind.name().equals(warning.getKind())
                 && (warning.getNodeId().isEmpty()
                         || survey.byId(warning.getNodeId())

@@ -22,7 +22,9 @@ import io.nexus.cli.doctor.Finding.Check;
 import io.nexus.cli.doctor.Finding.Severity;
 import io.nexus.cli.doctor.NodeSurvey.CallError;
 import io.nexus.cli.doctor.NodeSurvey.ClockOffset;
+import io.nexus.cluster.common.Warning;
 import io.nexus.cluster.common.Warning.Kind;
+import io.nexus.server.mapping.ClusterMapper;
 import io.nexus.statemachine.model.FeatureLevel;
 import java.time.Duration;
 import java.time.Instant;
@@ -99,11 +101,12 @@ final class DiagnosisTest {
     void twoStoppedNodes_loseTheQuorum() {
         stop(n2);
         stop(n3);
+        warn(n1, Kind.NO_MAJORITY.of("no majority without n2, n3").withUnavailableSegments(List.of(0, 1)));
 
         assertThat(diagnose().findings())
                 .extracting(Finding::check)
                 .containsExactly(Check.NODES, Check.NODES, Check.QUORUM);
-        assertThat(diagnose().findings().get(2).problem()).contains("no quorum without n2, n3");
+        assertThat(diagnose().findings().get(2).problem()).contains("no majority without n2, n3");
     }
 
     @Test
@@ -216,17 +219,24 @@ final class DiagnosisTest {
     }
 
     @Test
-    void certificate_warnsOnceBeforeItExpiresAndFailsAfterwards() {
-        n2.report.addCertificates(certificate("node", "leaf", 13)).addCertificates(certificate("api", "leaf", 13));
-        warn(
-                n2,
-                "CERTIFICATE_EXPIRY",
-                "n2",
-                "In node.crt, the certificate CN=leaf expires at 2030-01-14T00:00:00Z. Replace it.");
-        assertThat(only(WARNING, Check.CERTIFICATES).action()).contains("nexus cert renew");
+    void warning_isAFailureIfItIsCritical_andItsRemedyIsTheAction() {
+        Warning expiry = Kind.CERTIFICATE_EXPIRY.about("n2", "CN=leaf expires").withRemedy("Renew it.");
+        warn(n2, expiry);
+        assertThat(only(WARNING, Check.CERTIFICATES))
+                .extracting(Finding::problem, Finding::action)
+                .containsExactly("Reported by n2: CN=leaf expires.", "Renew it.");
 
-        n2.report.removeCertificates(2).setCertificates(1, certificate("node", "leaf", -1));
-        assertThat(only(FAILURE, Check.CERTIFICATES).problem()).contains("CN=leaf on n2 expired");
+        n2.status.clearWarningDetails();
+        warn(n2, expiry.criticalIf(true));
+        assertThat(only(FAILURE, Check.CERTIFICATES).nodes()).containsExactly("n2");
+    }
+
+    @Test
+    void stoppedNodeWithSingleReplicaPools_isAlsoAQuorumFailure() {
+        stop(n3);
+        warn(n1, Kind.NODE_UNREACHABLE.about("n3", "only n3 serves segment 4").withUnavailableSegments(List.of(4)));
+
+        assertThat(diagnose().findings()).extracting(Finding::check).containsExactly(Check.NODES, Check.QUORUM);
     }
 
     @Test
@@ -237,16 +247,6 @@ final class DiagnosisTest {
         n1.report.removeCertificates(1);
         n3.report.addCrlSha256("abcd");
         assertThat(only(WARNING, Check.CERTIFICATES).nodes()).containsExactly("n3");
-    }
-
-    @Test
-    void unfinalizedUpgrade_failsOnlyIfTheNodesRefuseWrites() {
-        nodes.forEach(node -> node.report.setFeatureLevel(FeatureLevel.LOWEST_SERVED));
-        warn(n1, "UPGRADE_NOT_FINALIZED", "", "The upgrade is not finalized");
-        assertThat(only(WARNING, Check.VERSIONS).action()).contains("nexus upgrade finalize");
-
-        nodes.forEach(node -> node.report.setFeatureLevel(FeatureLevel.LOWEST_SERVED - 1));
-        assertThat(only(FAILURE, Check.VERSIONS).problem()).contains("refuse all writes");
     }
 
     @Test
@@ -331,22 +331,18 @@ final class DiagnosisTest {
 
     @Test
     void typedWarningsThatRepeatFindings_areOmitted() {
-        stop(n3);
-        n1.status.getSegmentsBuilder(0).clearMembers().addAllMembers(List.of("n1", "n3"));
-        n2.status.getSegmentsBuilder(0).clearMembers().addAllMembers(List.of("n1", "n3"));
         n1.probe(Port.PEER, n2).setResult(Result.TLS_FAILED);
-        n2.report.addCertificates(certificate("node", "leaf", 13));
         n2.clock = new ClockOffset(9_000, 5);
-        nodes.forEach(node -> node.report.setFeatureLevel(0));
         List<Finding> withoutWarnings = diagnose().findings();
 
-        warn(n1, "NO_MAJORITY", "", "majority");
-        warn(n1, "UPGRADE_NOT_FINALIZED", "", "upgrade");
         warn(n1, "PEER_TLS_FAILED", "n2", "handshake");
-        warn(n2, "CERTIFICATE_EXPIRY", "n2", "expiry");
         warn(n2, "CLOCK_OFFSET", "n2", "clock");
 
         assertThat(diagnose().findings()).isEqualTo(withoutWarnings);
+    }
+
+    private static void warn(Node reporter, Warning warning) {
+        reporter.status.addWarningDetails(ClusterMapper.detail(warning));
     }
 
     private static void warn(Node reporter, String kind, String nodeId, String message) {

@@ -62,7 +62,7 @@ final class DoctorIntegrationTest {
             nodes.get(1).close();
             await().atMost(TIMEOUT).untilAsserted(() -> {
                 Run broken = doctor(profile, server);
-                assertThat(broken.out()).contains("FAIL nodes: n2 is down", "no quorum without n2");
+                assertThat(broken.out()).contains("FAIL nodes: n2 is down", "FAIL quorum", "these nodes are down: n2");
                 assertThat(broken.code()).isEqualTo(ExitCode.VIOLATED.code());
             });
         } finally {

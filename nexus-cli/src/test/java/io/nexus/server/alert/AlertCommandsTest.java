@@ -293,15 +293,15 @@ final class AlertCommandsTest {
 
     private static List<Alert> aboutFaults() throws IOException {
         List<Warning> warnings = Stream.of(Warning.Kind.values())
-                .map(kind -> kind.about("n1", ""))
+                .map(kind -> kind.about("n1", "").criticalIf(true))
                 .toList();
         NodeAlerts nodes = new NodeAlerts(new LoneNode("n1"), () -> warnings, () -> false);
         List<Alert> alerts = new ArrayList<>(nodes.alerts());
         alerts.add(nodes.down("n2"));
-        alerts.add(NodeAlerts.refusedWrites());
+
         alerts.add(NodeAlerts.brokenLink(
                 new BrokenLink(List.of(new BrokenLink.Failure("n1", "n2", BrokenLink.Port.PEER))), List.of()));
-        alerts.add(QuorumAlerts.alert(1, List.of("-homes"), List.of("n2")));
+        alerts.add(QuorumAlerts.alert(1, List.of("-homes"), warnings.get(0)));
         alerts.add(CollisionAlerts.alert(POOL, new CollisionRow(5, "ann", "bob", 1), true));
         alerts.add(CollisionAlerts.count("-homes", 1));
         ok("nexus key create portal --role=reader --expires=1d");

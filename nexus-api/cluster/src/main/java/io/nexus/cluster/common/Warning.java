@@ -1,13 +1,27 @@
 package io.nexus.cluster.common;
 
+import java.util.List;
+import java.util.regex.Pattern;
+
 /**
- * A problem that a node reports to the operator, but that does not keep the node from serving.
+ * A problem that a node has found. The status, the alerts about nodes and {@code nexus doctor} all show these records, so
+ * that they cannot disagree.
  *
  * @param nodeId the node that has the problem, which need not be the node that reports it; empty if the problem belongs
  *     to no single node
- * @param message the problem and its remedy, in a wording that may change between releases
+ * @param summary the problem, without a final period, in a wording that may change between releases
+ * @param remedy what the operator can do, with each command between backticks; may be empty
+ * @param isCritical whether requests fail because of the problem
+ * @param unavailableSegments the segments that accept no writes because of the problem; 0 is the meta group
  */
-public record Warning(Kind kind, String nodeId, String message) {
+public record Warning(
+        Kind kind,
+        String nodeId,
+        String summary,
+        String remedy,
+        boolean isCritical,
+        List<Integer> unavailableSegments) {
+    private static final Pattern COMMAND = Pattern.compile("`(nexus [^`]+)`");
     /** The kinds of warnings. The status sends their names, which are stable; see docs/operations/monitoring.md. */
     public enum Kind {
         NO_MAJORITY,
@@ -52,18 +66,61 @@ public record Warning(Kind kind, String nodeId, String message) {
         RADIUS_CLIENTS,
         RADIUS_UPSTREAM_SILENT;
 
-        /** Returns a warning of this kind that names no node. */
-        public Warning of(String message) {
-            return about("", message);
+        /** Returns whether the list of alerts reports the same problem, so that a view of both can omit the warning. */
+        public boolean isAlerted() {
+            return switch (this) {
+                case NO_MAJORITY,
+                        LINK_BROKEN,
+                        DISK_STALLED,
+                        CLOCK_UNCONFIRMED,
+                        LOG_AHEAD,
+                        POOL_LEARNING,
+                        CERTIFICATE_EXPIRY,
+                        CREDENTIAL_EXPIRY,
+                        BNG_REPORTS,
+                        RADIUS_UPSTREAM_SILENT -> true;
+                default -> false;
+            };
         }
 
-        public Warning about(String nodeId, String message) {
-            return new Warning(this, nodeId, message);
+        /** Returns a warning of this kind that names no node. */
+        public Warning of(String summary) {
+            return about("", summary);
         }
+
+        public Warning about(String nodeId, String summary) {
+            return new Warning(this, nodeId, summary, "", false, List.of());
+        }
+    }
+
+    public Warning withNode(String id) {
+        return new Warning(kind, id, summary, remedy, isCritical, unavailableSegments);
+    }
+
+    public Warning withRemedy(String text) {
+        return new Warning(kind, nodeId, summary, text, isCritical, unavailableSegments);
+    }
+
+    public Warning criticalIf(boolean requestsFail) {
+        return new Warning(kind, nodeId, summary, remedy, requestsFail, unavailableSegments);
+    }
+
+    public Warning withUnavailableSegments(List<Integer> segments) {
+        return new Warning(kind, nodeId, summary, remedy, true, List.copyOf(segments));
+    }
+
+    /** Returns the commands that the remedy names. */
+    public List<String> commands() {
+        return COMMAND.matcher(remedy).results().map(found -> found.group(1)).toList();
+    }
+
+    /** Returns the problem and its remedy as one text. */
+    public String message() {
+        return remedy.isEmpty() ? summary : summary + ". " + remedy;
     }
 
     @Override
     public String toString() {
-        return message;
+        return message();
     }
 }

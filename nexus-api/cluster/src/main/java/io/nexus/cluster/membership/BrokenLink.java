@@ -12,6 +12,10 @@ import java.util.stream.Stream;
  * @param failures the calls that fail; never empty, and all between the same two nodes
  */
 public record BrokenLink(List<Failure> failures) {
+    public static final String REMEDY =
+            "Repair the network or the firewall between them. Until then, restart no node, because the"
+                    + " others may not form a quorum without it.";
+
     public BrokenLink {
         failures = List.copyOf(failures);
     }
@@ -53,9 +57,11 @@ public record BrokenLink(List<Failure> failures) {
 
     /** Returns the warning, which belongs to a node that cannot be called. */
     public Warning warning(List<NodeEntry> nodes) {
-        return Warning.Kind.LINK_BROKEN.about(
-                failures.get(0).to,
-                "the link between nodes " + describeEnds(nodes) + " is broken, although both are running: "
-                        + describeFailures(nodes) + ". Check the network and the firewalls between them");
+        return Warning.Kind.LINK_BROKEN
+                .about(
+                        failures.get(0).to,
+                        "the link between nodes " + describeEnds(nodes) + " is broken, although both are running: "
+                                + describeFailures(nodes))
+                .withRemedy(REMEDY);
     }
 }

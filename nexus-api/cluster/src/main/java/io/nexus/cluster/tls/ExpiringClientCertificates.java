@@ -48,9 +48,10 @@ final class ExpiringClientCertificates {
     Stream<Warning> warnings(Instant now) {
         return earliestFirst().limit(WARNINGS_MAX).map(certificate -> {
             Instant expiry = Certificates.expiry(certificate);
-            return Warning.Kind.CERTIFICATE_EXPIRY.of("A client has used " + Certificates.describe(certificate)
-                    + (now.isAfter(expiry) ? ", which expired at " : ", which expires at ") + expiry
-                    + ". Renew it, and copy the files to the client.");
+            return Warning.Kind.CERTIFICATE_EXPIRY
+                    .of("A client has used " + Certificates.describe(certificate)
+                            + (now.isAfter(expiry) ? ", which expired at " : ", which expires at ") + expiry)
+                    .withRemedy("Renew it, and copy the files to the client.");
         });
     }
 }

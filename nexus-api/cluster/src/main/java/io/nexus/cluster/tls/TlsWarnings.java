@@ -30,18 +30,22 @@ final class TlsWarnings {
         try {
             material.peers().verifyNotRevoked(material.node().chain());
         } catch (CertificateException e) {
-            warnings.add(Kind.TLS_FILES.of("Other nodes reject "
-                    + settings.node().certificate() + ", because " + e.getMessage() + ". Replace it."));
+            warnings.add(Kind.TLS_FILES
+                    .of("Other nodes reject " + settings.node().certificate() + ", because " + e.getMessage())
+                    .withRemedy("Replace it."));
         }
         for (X509CRL crl : material.crls()) {
             String subject = "The CRL of " + crl.getIssuerX500Principal().getName() + " in " + settings.crl();
             if (material.knownIssuers(crl).isEmpty()) {
-                warnings.add(Kind.TLS_FILES.of(
-                        subject + " is from an issuer that is in no CA file. Remove the CRL, or add its issuer."));
+                warnings.add(Kind.TLS_FILES
+                        .of(subject + " is from an issuer that is in no CA file")
+                        .withRemedy("Remove the CRL, or add its issuer."));
             } else if (crl.getNextUpdate() != null
                     && now.isAfter(crl.getNextUpdate().toInstant())) {
-                warnings.add(Kind.TLS_FILES.of(subject + " has been outdated since "
-                        + crl.getNextUpdate().toInstant() + ". It still applies. Replace it with a current one."));
+                warnings.add(Kind.TLS_FILES
+                        .of(subject + " has been outdated since "
+                                + crl.getNextUpdate().toInstant() + ", but still applies")
+                        .withRemedy("Replace it with a current one."));
             }
         }
         return List.copyOf(warnings);
@@ -55,9 +59,15 @@ final class TlsWarnings {
         if (!expiring.isEmpty()) {
             X509Certificate first = Certificates.firstToExpire(expiring);
             Instant expiry = Certificates.expiry(first);
-            warnings.add(Kind.CERTIFICATE_EXPIRY.of("In " + file + ", " + Certificates.describe(first)
-                    + (now.isAfter(expiry) ? " expired at " : " expires at ") + expiry
-                    + ". Replace it; the node reloads the file."));
+            warnings.add(Kind.CERTIFICATE_EXPIRY
+                    .of("In " + file + ", " + Certificates.describe(first)
+                            + (now.isAfter(expiry) ? " expired at " : " expires at ") + expiry)
+                    .withRemedy((first.getBasicConstraints() < 0
+                                    ? "Renew it with `nexus cert renew --dir=CLUSTER_DIRECTORY`"
+                                    : "Start to replace the CA with `nexus cert rotate-ca trust --dir=CLUSTER_DIRECTORY`")
+                            + " or with your own CA's tools, and copy the files, which the node reloads without a restart."
+                            + " CLUSTER_DIRECTORY is the directory that nexus init wrote.")
+                    .criticalIf(now.isAfter(expiry)));
         }
     }
 

@@ -6,6 +6,9 @@ import io.nexus.api.v1.Alert;
 enum AlertKind {
     SEGMENT_NO_QUORUM,
     UPGRADE_NOT_FINALIZED,
+    DISK_STALLED,
+    NODE_DOWN,
+    LINK_BROKEN,
     ADDRESS_COLLISION,
     /** Replaces a pool's {@link #ADDRESS_COLLISION} alerts for a caller that may not read allocations. */
     POOL_COLLISIONS,
@@ -13,9 +16,6 @@ enum AlertKind {
     /** Replaces a pool's {@link #ADDRESS_CONFLICT} alerts for a caller that may not read allocations. */
     POOL_CONFLICTS,
     POOL_TWO_ALLOCATORS,
-    DISK_STALLED,
-    NODE_DOWN,
-    LINK_BROKEN,
     RADIUS_UPSTREAM_SILENT,
     POOL_LEARNING,
     POOL_AWAITS_TABLE,

@@ -1,7 +1,6 @@
 package io.nexus.server.alert;
 
 import io.nexus.api.v1.Alert;
-import io.nexus.cluster.common.Remedy;
 import io.nexus.server.alert.AlertKind.Severity;
 import io.nexus.server.service.access.CredentialExpiry;
 import io.nexus.statemachine.model.Credential;
@@ -34,10 +33,7 @@ final class CredentialAlerts {
                         credential.name(),
                         CredentialExpiry.describe(credential, now))
                 .setAdvice("An administrator can extend it, or revoke it once no client uses it.")
-                .addCommands(Remedy.nexus("key expire")
-                        .operand(credential.name())
-                        .option("--in", "90d")
-                        .text())
+                .addCommands(CredentialExpiry.extension(credential))
                 .build();
     }
 }

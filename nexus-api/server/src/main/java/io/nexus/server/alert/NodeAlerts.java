@@ -6,7 +6,6 @@ import io.nexus.cluster.common.Warning;
 import io.nexus.cluster.membership.BrokenLink;
 import io.nexus.cluster.membership.ClusterView;
 import io.nexus.server.alert.AlertKind.Severity;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
 import java.util.ArrayList;
@@ -38,14 +37,13 @@ public record NodeAlerts(ClusterView cluster, Supplier<List<Warning>> warnings, 
                 stalled.add(warning.nodeId());
                 alerts.add(stalledDisk(name(warning.nodeId())));
             } else if (warning.kind() == Warning.Kind.CLOCK_UNCONFIRMED) {
-                alerts.add(clock(AlertKind.CLOCK_UNCONFIRMED, "is far ahead of the log", warning));
+                alerts.add(view(warning, "The clock of node %s is far ahead of the log"));
             } else if (warning.kind() == Warning.Kind.LOG_AHEAD) {
-                alerts.add(clock(AlertKind.LOG_AHEAD, "is behind the log", warning));
+                alerts.add(view(warning, "The clock of node %s is behind the log"));
             } else if (warning.kind() == Warning.Kind.CERTIFICATE_EXPIRY) {
-                alerts.add(certificate(name(warning.nodeId()), warning));
-            } else if (warning.kind() == Warning.Kind.UPGRADE_NOT_FINALIZED
-                    && cluster.plan().featureLevel() < FeatureLevel.LOWEST_SERVED) {
-                alerts.add(refusedWrites());
+                alerts.add(view(warning, "A certificate in use at node %s needs renewal"));
+            } else if (warning.kind() == Warning.Kind.UPGRADE_NOT_FINALIZED && warning.isCritical()) {
+                alerts.add(view(warning, "upgrade", "No subscriber can log in until the upgrade is finalized"));
             }
         }
         members(ClusterView.State.DOWN)
@@ -82,20 +80,8 @@ public record NodeAlerts(ClusterView cluster, Supplier<List<Warning>> warnings, 
         String ends = link.describeEnds(nodes);
         return AlertKind.LINK_BROKEN
                 .alert(Severity.WARNING, ends, "The link between nodes " + ends + " is broken")
-                .setAdvice("Both nodes are running, but " + link.describeFailures(nodes)
-                        + ". Repair the network or the firewall between them. Until then, restart no node, because the others"
-                        + " may not form a quorum without it.")
+                .setAdvice("Both nodes are running, but " + link.describeFailures(nodes) + ". " + BrokenLink.REMEDY)
                 .addCommands(Remedy.nexus("doctor").text())
-                .build();
-    }
-
-    static Alert refusedWrites() {
-        return AlertKind.UPGRADE_NOT_FINALIZED
-                .alert(Severity.CRITICAL, "upgrade", "No subscriber can log in until the upgrade is finalized")
-                .setAdvice("This version accepts writes only from feature level " + FeatureLevel.LOWEST_SERVED
-                        + " on. Upgrade every node, then finalize. No node can be rolled back after that.")
-                .addCommands(Remedy.nexus("upgrade status").text())
-                .addCommands(Remedy.nexus("upgrade finalize").text())
                 .build();
     }
 
@@ -108,21 +94,20 @@ public record NodeAlerts(ClusterView cluster, Supplier<List<Warning>> warnings, 
                 .build();
     }
 
-    private static Alert certificate(String node, Warning warning) {
-        return AlertKind.CERTIFICATE_EXPIRY
-                .alert(Severity.WARNING, node, "A certificate in use at node " + node + " needs renewal")
-                .setAdvice(warning.message() + " (CLUSTER_DIRECTORY is the directory that nexus init wrote.)")
-                .addCommands(Remedy.nexus("cert renew")
-                        .option("--dir", "CLUSTER_DIRECTORY")
-                        .text())
-                .build();
+    private Alert view(Warning warning, String headlineFormat) {
+        String node = name(warning.nodeId());
+        return view(warning, node, headlineFormat.replace("%s", node));
     }
 
-    private Alert clock(AlertKind kind, String problem, Warning warning) {
-        String node = name(warning.nodeId());
-        return kind.alert(Severity.WARNING, node, "The clock of node " + node + " " + problem)
+    /** Shows a warning as the alert of the kind that has the same name. */
+    private static Alert view(Warning warning, String subject, String headline) {
+        return AlertKind.valueOf(warning.kind().name())
+                .alert(warning.isCritical() ? Severity.CRITICAL : Severity.WARNING, subject, headline)
                 .setAdvice(warning.message())
-                .addCommands(Remedy.nexus("doctor").text())
+                .addAllCommands(
+                        warning.commands().isEmpty()
+                                ? List.of(Remedy.nexus("doctor").text())
+                                : warning.commands())
                 .build();
     }
 

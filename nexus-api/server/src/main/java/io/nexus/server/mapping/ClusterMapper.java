@@ -25,16 +25,25 @@ public final class ClusterMapper {
                 .addAllNotReadyBecause(status.notReadyBecause())
                 .setUptimeSeconds(status.uptimeSeconds());
         for (Warning warning : status.warnings()) {
-            response.addWarnings(warning.message())
-                    .addWarningDetails(WarningDetail.newBuilder()
-                            .setKind(warning.kind().name())
-                            .setNodeId(warning.nodeId())
-                            .setMessage(warning.message()));
+            response.addWarnings(warning.message()).addWarningDetails(detail(warning));
         }
         status.moves().forEach(move -> response.addMoves(move(move)));
         status.nodes().forEach(node -> response.addNodes(node(node)));
         status.segments().forEach(segment -> response.addSegments(segment(segment)));
         return response.build();
+    }
+
+    public static WarningDetail detail(Warning warning) {
+        return WarningDetail.newBuilder()
+                .setKind(warning.kind().name())
+                .setNodeId(warning.nodeId())
+                .setMessage(warning.message())
+                .setSummary(warning.summary())
+                .setRemedy(warning.remedy())
+                .setCritical(warning.isCritical())
+                .addAllUnavailableSegments(warning.unavailableSegments())
+                .setAlerted(warning.kind().isAlerted())
+                .build();
     }
 
     public static HashringResponse response(Hashring ring) {

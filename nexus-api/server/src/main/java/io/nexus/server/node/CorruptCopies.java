@@ -1,6 +1,7 @@
 package io.nexus.server.node;
 
 import io.nexus.cluster.common.DurableFile;
+import io.nexus.cluster.common.Warning;
 import io.nexus.cluster.replication.records.RecordSalvage;
 import io.nexus.server.admin.recovery.replay.Directories;
 import java.io.IOException;
@@ -45,13 +46,15 @@ final class CorruptCopies {
         return List.copyOf(copies);
     }
 
-    List<String> warnings() {
+    List<Warning> warnings() {
         return list().stream()
-                .map(copy -> "This node replaced a corrupt store, and kept it in " + copy + ". Check the disk. "
-                        + (RecordSalvage.mayHoldUniqueWrites(copy)
-                                ? "The directory may hold record writes that no other node has. "
-                                        + StoreOpener.SEE_MANUAL
-                                : "Delete the directory once the node is ready and `nexus verify` passes."))
+                .map(copy -> Warning.Kind.STORE_REPLACED
+                        .of("This node replaced a corrupt store, and kept it in " + copy)
+                        .withRemedy("Check the disk. "
+                                + (RecordSalvage.mayHoldUniqueWrites(copy)
+                                        ? "The directory may hold record writes that no other node has. "
+                                                + StoreOpener.SEE_MANUAL
+                                        : "Delete the directory once the node is ready and `nexus verify` passes.")))
                 .toList();
     }
 }

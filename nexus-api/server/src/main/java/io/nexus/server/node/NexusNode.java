@@ -308,11 +308,11 @@ public final class NexusNode implements AutoCloseable {
         String self = base.identity().nodeId();
         RunningNode node = running;
         List<Warning> all = new ArrayList<>(node == null ? List.of() : node.warnings());
-        corruptCopies.warnings().forEach(text -> all.add(Kind.STORE_REPLACED.about(self, text)));
-        base.recordScrubber().warnings().forEach(text -> all.add(Kind.RECORDS_CORRUPT.about(self, text)));
+        corruptCopies.warnings().forEach(warning -> all.add(warning.withNode(self)));
+        base.recordScrubber().warnings().forEach(warning -> all.add(warning.withNode(self)));
         NodeTls tls = base.tls();
         if (tls != null) {
-            tls.warnings().forEach(warning -> all.add(warning.kind().about(self, warning.message())));
+            tls.warnings().forEach(warning -> all.add(warning.withNode(self)));
         }
         Endpoints servers = endpoints;
         if (servers != null) {

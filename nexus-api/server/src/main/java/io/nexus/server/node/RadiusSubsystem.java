@@ -121,11 +121,10 @@ final class RadiusSubsystem implements AutoCloseable {
         List<Warning> warnings = new ArrayList<>();
         problems.forEach(text -> warnings.add(Kind.RADIUS_CLIENTS.about(self, text)));
         for (String port : endpoint.silentUpstreams()) {
-            warnings.add(Kind.RADIUS_UPSTREAM_SILENT.about(
-                    self,
-                    "the RADIUS upstream " + port + " does not respond;"
-                            + " check that it runs, and that it has this node as a client with the secret of"
-                            + " upstream_secret_file, or else the BNGs' secret"));
+            warnings.add(Kind.RADIUS_UPSTREAM_SILENT
+                    .about(self, "the RADIUS upstream " + port + " does not respond")
+                    .withRemedy("Check that it runs, and that it has this node as a client with the secret of"
+                            + " upstream_secret_file, or else the BNGs' secret."));
         }
         return warnings;
     }

@@ -66,6 +66,7 @@ import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
@@ -411,15 +412,14 @@ final class RunningNode implements AutoCloseable {
             return List.of(); // The peers refuse this node, so it would report a healthy cluster as lost.
         }
         List<Warning> all = new ArrayList<>();
-        UpgradeService.warning(topology.current()).ifPresent(text -> all.add(Kind.UPGRADE_NOT_FINALIZED.of(text)));
-        clock.warning().ifPresent(text -> all.add(Kind.CLOCK_OFFSET.about(self, text)));
-        Kind lag = leaseClock.needsConfirmation() ? Kind.CLOCK_UNCONFIRMED : Kind.LEASE_CLOCK_LAG;
-        leaseClock.warning().ifPresent(text -> all.add(lag.about(self, text)));
-        segmentClocks.warning().ifPresent(text -> all.add(Kind.LOG_AHEAD.about(self, text)));
+        UpgradeService.warning(topology.current()).ifPresent(all::add);
+        Stream.of(clock.warning(), leaseClock.warning(), segmentClocks.warning())
+                .flatMap(Optional::stream)
+                .forEach(warning -> all.add(warning.withNode(self)));
         unattributedReleases.warning(latestAppliedTimestamp()).ifPresent(all::add);
         all.addAll(membership.warnings());
         all.addAll(rebalancer.warnings());
-        incarnationReconciler.warnings().forEach(text -> all.add(Kind.RECOVERY_INCOMPLETE.of(text)));
+        all.addAll(incarnationReconciler.warnings());
         auditor.warnings().forEach(text -> all.add(Kind.VERIFICATION_FAILED.about(self, text)));
         return all;
     }

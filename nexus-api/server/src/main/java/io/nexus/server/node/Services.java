@@ -436,8 +436,7 @@ final class Services implements AutoCloseable {
 
     List<Warning> warnings() {
         return Stream.concat(
-                        LearningStatus.warning(base.pools(), clock.millis()).stream(),
-                        bngMonitor.warnings().stream().map(Warning.Kind.BNG_REPORTS::of))
+                        LearningStatus.warning(base.pools(), clock.millis()).stream(), bngMonitor.warnings().stream())
                 .toList();
     }
 

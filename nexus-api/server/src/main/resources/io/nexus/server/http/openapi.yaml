@@ -4631,11 +4631,19 @@ components:
 
     WarningDetail:
       type: object
-      required: [kind, node_id, message]
+      required: [kind, node_id, message, summary, remedy, critical, unavailable_segments, alerted]
       properties:
         kind: {type: string, description: 'The kind of problem, such as NO_MAJORITY. Releases may add kinds.'}
         node_id: {type: string, description: The node that has the problem; empty if it belongs to no single node.}
-        message: {type: string, description: The text in StatusResponse.warnings.}
+        message: {type: string, description: 'The text in StatusResponse.warnings: the summary, and then the remedy.'}
+        summary: {type: string, description: 'The problem, without a final period.'}
+        remedy: {type: string, description: 'What the operator can do, with each command between backticks. May be empty.'}
+        critical: {type: boolean, description: Requests fail because of the problem.}
+        unavailable_segments:
+          type: array
+          items: {type: integer}
+          description: The segments that accept no writes because of the problem; 0 is the meta group.
+        alerted: {type: boolean, description: The list of alerts reports problems of this kind too.}
 
     WhoHad:
       type: object

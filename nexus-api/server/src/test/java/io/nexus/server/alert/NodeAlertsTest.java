@@ -7,6 +7,7 @@ import io.nexus.cluster.common.Warning;
 import io.nexus.cluster.common.Warning.Kind;
 import io.nexus.cluster.membership.SteadyCluster;
 import io.nexus.server.local.LocalCluster;
+import io.nexus.server.service.cluster.UpgradeService;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,7 +36,12 @@ final class NodeAlertsTest {
     void upgradeThatIsNotFinalized_isAnAlertOnlyWhileWritesAreRefused(int level, int alerts) {
         SteadyCluster cluster = new SteadyCluster("n1", LocalCluster.plan().withFeatureLevel(level));
 
-        assertThat(new NodeAlerts(cluster, () -> List.of(Kind.UPGRADE_NOT_FINALIZED.of("")), () -> false).alerts())
+        assertThat(new NodeAlerts(
+                                cluster,
+                                () -> UpgradeService.warning(cluster.plan()).stream()
+                                        .toList(),
+                                () -> false)
+                        .alerts())
                 .hasSize(alerts)
                 .allMatch(alert -> alert.getSeverity().equals("CRITICAL"));
     }

@@ -1,5 +1,6 @@
 package io.nexus.cluster.membership.clock;
 
+import io.nexus.cluster.common.Warning;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -156,15 +157,16 @@ public final class ClockGuard {
     }
 
     /** Returns a warning for the operator if the local clock is too far from the median. */
-    public Optional<String> warning() {
+    public Optional<Warning> warning() {
         long offset = offsetMillis();
         State state = state(offset);
         if (state == State.AGREES) {
             return Optional.empty();
         }
-        return Optional.of("this node's clock is " + Math.abs(offset) + " ms " + (offset > 0 ? "ahead of" : "behind")
-                + " the median of the cluster's clocks (other clocks known: " + readings.size() + "): synchronize it; "
-                + "leases use the median instead");
+        return Optional.of(Warning.Kind.CLOCK_OFFSET
+                .of("this node's clock is " + Math.abs(offset) + " ms " + (offset > 0 ? "ahead of" : "behind")
+                        + " the median of the cluster's clocks (other clocks known: " + readings.size() + ")")
+                .withRemedy("Synchronize it. Until then, leases use the median instead."));
     }
 
     private boolean hasEnoughReadings(long now) {

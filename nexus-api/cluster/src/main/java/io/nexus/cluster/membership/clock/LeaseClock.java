@@ -1,5 +1,6 @@
 package io.nexus.cluster.membership.clock;
 
+import io.nexus.cluster.common.Warning;
 import io.nexus.cluster.raft.TimestampSource;
 import io.nexus.statemachine.rows.ClockRow;
 import java.time.Duration;
@@ -160,24 +161,27 @@ public final class LeaseClock implements TimestampSource {
     }
 
     /** A message for the operator while the lease clock and the wall time disagree. */
-    public Optional<String> warning() {
+    public Optional<Warning> warning() {
         long lag = lagMillis();
         if (Math.abs(lag) <= tolerance.toMillis()) {
             return Optional.empty();
         }
         if (lag > ClockRow.PLAUSIBLE_MILLIS_MAX) {
-            return Optional.of("The wall clock is " + TimeUnit.MILLISECONDS.toDays(lag)
-                    + " days ahead of the log, so the cluster keeps the log's time"
-                    + " and misdates new history. If the wall clock is wrong, correct it. If it is right, run"
-                    + " `nexus clock confirm` with today's date.");
+            return Optional.of(Warning.Kind.CLOCK_UNCONFIRMED
+                    .of("The wall clock is " + TimeUnit.MILLISECONDS.toDays(lag)
+                            + " days ahead of the log, so the cluster keeps the log's time"
+                            + " and misdates new history")
+                    .withRemedy("If the wall clock is wrong, correct it. If it is right, run"
+                            + " `nexus clock confirm` with today's date."));
         }
         String remedy =
                 lag > SegmentClocks.OFFSET_MILLIS_MIN ? " `nexus clock confirm` adopts the wall time at once." : "";
-        String effect =
-                lag > 0 ? "Expiry times read that much too early." + remedy : "Expiry times read that much too late.";
-        return Optional.of("The lease clock is " + Math.abs(lag) + " ms " + (lag > 0 ? "behind" : "ahead of")
-                + " the wall clock, because a clock was stepped or the machine was suspended. If the wall clock is wrong,"
-                + " correct it; otherwise the lease clock converges gradually. " + effect);
+        return Optional.of(Warning.Kind.LEASE_CLOCK_LAG
+                .of("The lease clock is " + Math.abs(lag) + " ms " + (lag > 0 ? "behind" : "ahead of")
+                        + " the wall clock, because a clock was stepped or the machine was suspended. Expiry times read that much too "
+                        + (lag > 0 ? "early" : "late"))
+                .withRemedy("If the wall clock is wrong, correct it; otherwise the lease clock converges gradually."
+                        + remedy));
     }
 
     /** This node's uncorrected wall clock, for a heartbeat reply. */
@@ -365,7 +369,7 @@ public final class LeaseClock implements TimestampSource {
     }
 
     private void logChange() {
-        Optional<String> warning = warning();
+        Optional<String> warning = warning().map(Warning::message);
         synchronized (this) {
             if (warned == warning.isPresent()) {
                 return;

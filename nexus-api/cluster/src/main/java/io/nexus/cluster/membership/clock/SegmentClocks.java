@@ -1,6 +1,7 @@
 package io.nexus.cluster.membership.clock;
 
 import io.nexus.cluster.common.DurationText;
+import io.nexus.cluster.common.Warning;
 import io.nexus.cluster.raft.TimestampSource;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ExpiryCommand;
@@ -137,7 +138,7 @@ public final class SegmentClocks implements TimestampSource {
     }
 
     /** Returns a message for the operator while a log is ahead of the wall time. */
-    public Optional<String> warning() {
+    public Optional<Warning> warning() {
         long lead = clock.logLeadMillis();
         if (lead <= OFFSET_MILLIS_MIN) {
             return Optional.empty();
@@ -145,10 +146,12 @@ public final class SegmentClocks implements TimestampSource {
         String remedy = lead > ClockRow.PLAUSIBLE_MILLIS_MAX
                 ? "restore a new backup into an empty cluster"
                 : "wait twice that long";
-        return Optional.of("The log is " + DurationText.describe(lead / 1_000)
-                + " ahead of the wall clock, so leases end late"
-                + " and new history is misdated. If the wall clock is wrong, correct it. If it is right, " + remedy
-                + "; see \"Wrong clocks\" in docs/operations/troubleshooting.md.");
+        return Optional.of(Warning.Kind.LOG_AHEAD
+                .of("The log is " + DurationText.describe(lead / 1_000)
+                        + " ahead of the wall clock, so leases end late"
+                        + " and new history is misdated")
+                .withRemedy("If the wall clock is wrong, correct it. If it is right, " + remedy
+                        + "; see \"Wrong clocks\" in docs/operations/troubleshooting.md."));
     }
 
     /** Runs at half the speed of the lease clock, so that one that is slowing down also reaches it. */

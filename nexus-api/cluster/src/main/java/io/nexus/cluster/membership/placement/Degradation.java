@@ -21,14 +21,14 @@ import java.util.stream.Stream;
  * under-replicated, but produces a warning when its node does not serve it. An unused one does so only while it
  * keeps its node from draining or leaving.
  *
- * <p>The status page ({@code health.js}) recognizes the warnings that start with "node NAME does not answer:", and shows
- * the part after the first semicolon.
+ * <p>This is the only place where a node decides that a Raft group lacks its quorum.
  *
  * @param segments the segments with a missing or unhealthy voting replica, in ascending order
  * @param warnings one warning per cause
  */
 public record Degradation(List<Integer> segments, List<Warning> warnings) {
     private static final String META_GROUP_NOTE = " (0 is the meta group)";
+    private static final String LOST_DISK_REMEDY = "If the node's disk is lost, run `nexus segment recover`.";
     static final Degradation NONE = new Degradation(List.of(), List.of());
 
     public Degradation {
@@ -64,16 +64,16 @@ public record Degradation(List<Integer> segments, List<Warning> warnings) {
         }
         List<Warning> warnings = new ArrayList<>();
         if (!withoutMajority.isEmpty()) {
-            warnings.add(Kind.NO_MAJORITY.of(noMajorityWarning(snapshot, withoutMajority)));
+            warnings.add(noMajorityWarning(snapshot, withoutMajority));
         }
         for (NodeEntry entry : snapshot.plan().nodes()) {
             if (snapshot.excluded().contains(entry.nodeId())) {
-                warnings.add(Kind.RAFT_PORT_UNREACHABLE.about(
-                        entry.nodeId(),
-                        "node " + entry.name()
-                                + " answers heartbeats, but no Raft group can add it: check that the other nodes can reach"
-                                + " its Raft port, " + entry.raftAddr()
-                                + ". It gets no new replicas for a few minutes"));
+                warnings.add(Kind.RAFT_PORT_UNREACHABLE
+                        .about(
+                                entry.nodeId(),
+                                "node " + entry.name()
+                                        + " answers heartbeats, but no Raft group can add it, so it gets no new replicas for a few minutes")
+                        .withRemedy("Check that the other nodes can reach its Raft port, " + entry.raftAddr() + "."));
             }
             List<Integer> unserved = notServed(snapshot, entry, impaired);
             if (!unserved.isEmpty() && !hasBrokenLink.test(entry.nodeId())) {
@@ -94,17 +94,20 @@ public record Degradation(List<Integer> segments, List<Warning> warnings) {
                 warnings.add(singleReplicaWarning(snapshot.node(entry.nodeId()).up(), entry, used));
             } else if (!unservedSingleReplica.isEmpty()
                     && snapshot.membershipState(entry.nodeId()) != MembershipState.ACTIVE) {
-                warnings.add(Kind.REPLICA_MISSING.about(
-                        entry.nodeId(),
-                        "node " + entry.name() + " cannot hand over segments " + unservedSingleReplica
-                                + ", which have no pools. If the node's disk is lost, run `nexus segment recover`"));
+                warnings.add(Kind.REPLICA_MISSING
+                        .about(
+                                entry.nodeId(),
+                                "node " + entry.name() + " cannot hand over segments " + unservedSingleReplica
+                                        + ", which have no pools")
+                        .withRemedy(LOST_DISK_REMEDY));
             }
         }
         if (!missingBySegment.isEmpty()) {
-            warnings.add(Kind.REPLICA_MISSING.of("segments " + missingBySegment.keySet() + META_GROUP_NOTE
-                    + " have fewer voting replicas than configured; missing: "
-                    + names(snapshot, missingBySegment.values().stream().flatMap(List::stream))
-                    + ". If a node is permanently lost, run `nexus remove --dead` and add a new node"));
+            warnings.add(Kind.REPLICA_MISSING
+                    .of("segments " + missingBySegment.keySet() + META_GROUP_NOTE
+                            + " have fewer voting replicas than configured; missing: "
+                            + names(snapshot, missingBySegment.values().stream().flatMap(List::stream)))
+                    .withRemedy("If a node is permanently lost, run `nexus remove --dead NODE` and add a new node."));
         }
         List<Integer> segments = Stream.of(withoutMajority, impaired, missingBySegment.keySet())
                 .flatMap(Collection::stream)
@@ -150,26 +153,34 @@ public record Degradation(List<Integer> segments, List<Warning> warnings) {
         return nodes.distinct().map(snapshot::name).sorted().collect(Collectors.joining(", "));
     }
 
-    private static String noMajorityWarning(PlacementSnapshot snapshot, List<Integer> segments) {
+    private static Warning noMajorityWarning(PlacementSnapshot snapshot, List<Integer> segments) {
         Map<Boolean, List<String>> byUp = segments.stream()
                 .flatMap(segment ->
                         snapshot.assignedNodes(segment).stream().filter(node -> !snapshot.serves(node, segment)))
                 .collect(Collectors.partitioningBy(node -> snapshot.node(node).up()));
         String down = names(snapshot, byUp.getOrDefault(false, List.of()).stream());
         String unready = names(snapshot, byUp.getOrDefault(true, List.of()).stream());
-        return "as seen from this node, segments " + segments + META_GROUP_NOTE + " have no majority"
-                + (down.isEmpty() ? "" : ": this node is cut off, or these nodes are down: " + down)
-                + (unready.isEmpty() ? "" : ". Running, but without a usable replica of some of them: " + unready)
-                + ". Restore the missing nodes. Run `nexus segment recover` only if they are permanently lost";
+        return Kind.NO_MAJORITY
+                .of("as seen from this node, segments " + segments + META_GROUP_NOTE + " have no majority"
+                        + (down.isEmpty() ? "" : ": this node is cut off, or these nodes are down: " + down)
+                        + (unready.isEmpty()
+                                ? ""
+                                : ". Running, but without a usable replica of some of them: " + unready))
+                .withRemedy(
+                        "Bring the missing nodes back. Only if they are permanently lost, run `nexus segment recover`;"
+                                + " see docs/operations/disaster-recovery.md.")
+                .withUnavailableSegments(segments);
     }
 
     private static Warning singleReplicaWarning(boolean isUp, NodeEntry entry, List<Integer> segments) {
         String message =
                 "node " + entry.name() + (isUp ? " is up but does not serve " : " does not answer, and only it serves ")
                         + "segments " + segments
-                        + ": their single-replica pools cannot allocate addresses. If the node's disk is lost, run"
-                        + " `nexus segment recover`";
-        return (isUp ? Kind.REPLICA_MISSING : Kind.NODE_UNREACHABLE).about(entry.nodeId(), message);
+                        + ": their single-replica pools cannot allocate addresses";
+        return (isUp ? Kind.REPLICA_MISSING : Kind.NODE_UNREACHABLE)
+                .about(entry.nodeId(), message)
+                .withRemedy(LOST_DISK_REMEDY)
+                .withUnavailableSegments(segments);
     }
 
     private static Warning underReplicatedWarning(
@@ -188,11 +199,13 @@ public record Degradation(List<Integer> segments, List<Warning> warnings) {
                         .count()
                 >= target.settings().replicationFactor();
         String nextStep = !hasSpareNode
-                ? "; there is no spare node to take over its replicas"
+                ? "Start it or repair its network, because there is no spare node to take over its replicas."
                 : remainingMillis > 0
-                        ? "; its replicas move to other nodes in " + (remainingMillis + 999) / 1000 + " s"
+                        ? "Unless it returns, its replicas move to other nodes in " + (remainingMillis + 999) / 1000
+                                + " s."
                         : "";
-        return Kind.NODE_UNREACHABLE.about(
-                entry.nodeId(), "node " + entry.name() + " does not answer: " + effect + nextStep);
+        return Kind.NODE_UNREACHABLE
+                .about(entry.nodeId(), "node " + entry.name() + " does not answer: " + effect)
+                .withRemedy(nextStep);
     }
 }

@@ -1,5 +1,6 @@
 package io.nexus.cluster.replication.records;
 
+import io.nexus.cluster.common.Warning;
 import io.nexus.cluster.common.concurrent.Threads;
 import io.nexus.cluster.replication.ReadRateLimiter;
 import io.nexus.crdt.CorruptBytesException;
@@ -55,19 +56,23 @@ public final class RecordScrubber implements AutoCloseable {
     }
 
     /** Returns the warnings for the node's status. */
-    public List<String> warnings() {
+    public List<Warning> warnings() {
         if (!corrupt) {
             return List.of();
         }
         String problem = "The records (subscribers, sessions, devices) on this node's disk are corrupt";
         return List.of(
                 records.redundancy().hasCoveringPeer()
-                        ? problem
-                                + ". Stop the node, delete the directory records in its data directory, and start it again."
-                                + " It will then copy the records from the other nodes."
-                        : problem
-                                + ", and no reachable node has them all. Do not delete them. Bring the other nodes back, or"
-                                + " restore the records from a backup; see docs/operations/disaster-recovery.md.");
+                        ? Warning.Kind.RECORDS_CORRUPT
+                                .of(problem)
+                                .withRemedy(
+                                        "Stop the node, delete the directory records in its data directory, and start it again."
+                                                + " It will then copy the records from the other nodes.")
+                        : Warning.Kind.RECORDS_CORRUPT
+                                .of(problem + ", and no reachable node has them all")
+                                .withRemedy(
+                                        "Do not delete them. Bring the other nodes back, or"
+                                                + " restore the records from a backup; see docs/operations/disaster-recovery.md."));
     }
 
     /** Interrupts a running scrub and waits for it to stop. */

@@ -1,5 +1,6 @@
 package io.nexus.server.admin.recovery;
 
+import io.nexus.cluster.common.Warning;
 import io.nexus.cluster.common.concurrent.Threads;
 import io.nexus.cluster.membership.PeerReport;
 import io.nexus.cluster.membership.TopologyTracker;
@@ -106,11 +107,13 @@ public final class IncarnationReconciler implements AutoCloseable {
     }
 
     /** Returns an operator warning for each unsettled segment. */
-    public List<String> warnings() {
+    public List<Warning> warnings() {
         return unsettled.stream()
-                .map(segment -> "Segment " + segment
-                        + " was rebuilt and refuses new allocations until its recovery completes. If no recovery is"
-                        + " running, run `nexus segment recover " + segment + " --execute`.")
+                .map(segment -> Warning.Kind.RECOVERY_INCOMPLETE
+                        .of("Segment " + segment
+                                + " was rebuilt and refuses new allocations until its recovery completes")
+                        .withRemedy("If no recovery is" + " running, run `nexus segment recover " + segment
+                                + " --execute`."))
                 .toList();
     }
 

@@ -1,6 +1,7 @@
 package io.nexus.server.service.access;
 
 import io.nexus.cluster.common.ExpiryNotice;
+import io.nexus.cluster.common.Remedy;
 import io.nexus.cluster.common.Warning;
 import io.nexus.cluster.common.Warning.Kind;
 import io.nexus.cluster.metrics.Meters;
@@ -55,8 +56,9 @@ public final class CredentialExpiry {
         List<Warning> warnings = new ArrayList<>();
         due.stream().limit(NAMED_IN_WARNINGS_MAX).forEach(credential -> warnings.add(warning(credential, now)));
         if (due.size() > NAMED_IN_WARNINGS_MAX) {
-            warnings.add(Kind.CREDENTIAL_EXPIRY.of(
-                    due.size() + " credentials in all expire soon or have expired. `nexus key list` shows them."));
+            warnings.add(Kind.CREDENTIAL_EXPIRY
+                    .of(due.size() + " credentials in all expire soon or have expired")
+                    .withRemedy("`nexus key list` shows them."));
         }
         return warnings;
     }
@@ -76,9 +78,18 @@ public final class CredentialExpiry {
                 + expiry(credential).truncatedTo(ChronoUnit.SECONDS);
     }
 
+    /** Returns the command that extends the credential. */
+    public static String extension(Credential credential) {
+        return Remedy.nexus("key expire")
+                .operand(credential.name())
+                .option("--in", "90d")
+                .text();
+    }
+
     private static Warning warning(Credential credential, Instant now) {
-        return Kind.CREDENTIAL_EXPIRY.of(describe(credential, now)
-                + ". Extend it with `nexus key expire --in`, or revoke it once no client uses it.");
+        return Kind.CREDENTIAL_EXPIRY
+                .of(describe(credential, now))
+                .withRemedy("Extend it with `" + extension(credential) + "`, or revoke it once no client uses it.");
     }
 
     private Stream<Credential> earliestFirst(Instant now) {

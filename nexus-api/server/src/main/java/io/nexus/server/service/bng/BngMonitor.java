@@ -1,5 +1,6 @@
 package io.nexus.server.service.bng;
 
+import io.nexus.cluster.common.Warning;
 import io.nexus.cluster.common.concurrent.Threads;
 import io.nexus.cluster.metrics.Meters;
 import io.nexus.cluster.metrics.MetricNames;
@@ -175,7 +176,7 @@ public final class BngMonitor implements AutoCloseable {
     }
 
     /** Returns the node's warnings. They name no BNG, because {@code /ready} shows them without a credential. */
-    public List<String> warnings() {
+    public List<Warning> warnings() {
         return Stream.of(
                         warning(
                                 bng -> bng.state() == State.SILENT && bng.isOnApi(),
@@ -198,11 +199,13 @@ public final class BngMonitor implements AutoCloseable {
                 .toList();
     }
 
-    private Stream<String> warning(Predicate<BngStatus> applies, String singular, String plural) {
+    private Stream<Warning> warning(Predicate<BngStatus> applies, String singular, String plural) {
         int count = count(applies);
         return count == 0
                 ? Stream.empty()
-                : Stream.of((count == 1 ? "1 BNG " + singular : count + " BNGs " + plural) + "; run `nexus bng list`");
+                : Stream.of(Warning.Kind.BNG_REPORTS
+                        .of(count == 1 ? "1 BNG " + singular : count + " BNGs " + plural)
+                        .withRemedy("Run `nexus bng list`."));
     }
 
     private int count(Predicate<BngStatus> applies) {

@@ -41,11 +41,13 @@ public final class UnattributedReleases {
         if (latestMillis.size() < COUNT_MIN || latestMillis.stream().anyMatch(millis -> millis < sinceMillis)) {
             return Optional.empty();
         }
-        return Optional.of(Warning.Kind.RELEASES_WITHOUT_GATEWAY_ID.of("At least " + COUNT_MIN
-                + " leases of BNGs were released without a gateway_id in the last " + PERIOD.toHours()
-                + " hours, and Nexus could not tell whether their sessions had ended. Each address stays suspect for up to"
-                + " leases.silent_bng_max, so new sessions get addresses outside their BNG's blocks. If BNGs send"
-                + " these releases, let them send their gateway_id. A credential with the role"
-                + " bng and the lease's generation are usually enough."));
+        return Optional.of(Warning.Kind.RELEASES_WITHOUT_GATEWAY_ID
+                .of("At least " + COUNT_MIN
+                        + " leases of BNGs were released without a gateway_id in the last " + PERIOD.toHours()
+                        + " hours, and Nexus could not tell whether their sessions had ended. Each address stays suspect for up to"
+                        + " leases.silent_bng_max, so new sessions get addresses outside their BNG's blocks")
+                .withRemedy("If BNGs send"
+                        + " these releases, let them send their gateway_id. A credential with the role"
+                        + " bng and the lease's generation are usually enough."));
     }
 }

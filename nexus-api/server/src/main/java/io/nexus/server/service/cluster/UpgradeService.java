@@ -2,6 +2,7 @@ package io.nexus.server.service.cluster;
 
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
+import io.nexus.cluster.common.Warning;
 import io.nexus.cluster.error.Problem;
 import io.nexus.cluster.membership.ClusterView;
 import io.nexus.cluster.membership.bootstrap.FeatureLevelProbe.Report;
@@ -65,15 +66,19 @@ public final class UpgradeService {
     }
 
     /** The warning for {@code nexus status} while an upgrade is not finalized. */
-    public static Optional<String> warning(ClusterPlan topology) {
+    public static Optional<Warning> warning(ClusterPlan topology) {
         int level = topology.featureLevel();
         if (level >= FeatureLevel.HIGHEST) {
             return Optional.empty();
         }
         String effect = level < FeatureLevel.LOWEST_SERVED ? ", and this node refuses all writes until it is" : "";
-        return Optional.of("The upgrade is not finalized" + effect + ": the cluster is at feature level " + level
-                + " and this node supports level " + FeatureLevel.HIGHEST
-                + ". Run `nexus upgrade finalize` when every node is upgraded.");
+        return Optional.of(Warning.Kind.UPGRADE_NOT_FINALIZED
+                .of("The upgrade is not finalized" + effect + ": the cluster is at feature level " + level
+                        + " and this node supports level " + FeatureLevel.HIGHEST)
+                .withRemedy(
+                        "Upgrade every node, which `nexus upgrade status` confirms, and then run `nexus upgrade finalize`."
+                                + " No node can be rolled back after that.")
+                .criticalIf(level < FeatureLevel.LOWEST_SERVED));
     }
 
     public CompletableFuture<Status> status() {

@@ -192,9 +192,9 @@ public final class LearningStatus {
         String others = waiting.size() > 1 ? " (the slowest of " + waiting.size() + ")" : "";
         return waiting.entrySet().stream()
                 .max(Comparator.comparingLong(pool -> pool.getValue().getExpectedEnd()))
-                .map(pool -> Warning.Kind.POOL_LEARNING.of(
-                        "pool " + pool.getKey() + others + " is learning which addresses are in use. "
-                                + pool.getValue().getSummary()));
+                .map(pool -> Warning.Kind.POOL_LEARNING
+                        .of("pool " + pool.getKey() + others + " is learning which addresses are in use")
+                        .withRemedy(pool.getValue().getSummary()));
     }
 
     public static void register(Meters meters, PoolDirectory pools, InstantSource clock) {

@@ -194,7 +194,9 @@ final class BngStatusTest {
         pass(3 * MINUTE);
         monitor.check();
         monitor.check();
-        assertThat(monitor.warnings()).containsExactly("1 BNG is silent and keeps its leases; run `nexus bng list`");
+        assertThat(monitor.warnings())
+                .singleElement()
+                .hasToString("1 BNG is silent and keeps its leases. Run `nexus bng list`.");
         assertThat(monitor.silentLeases("a4")).isEqualTo(1);
 
         report("a4", EDGE);

@@ -121,15 +121,16 @@ final class UpgradeServiceTest {
 
     @Test
     void warning_mentionsRefusedWrites_onlyBelowTheServedLevel() {
-        assertThat(UpgradeService.warning(plan).orElseThrow()).contains("refuses all writes");
+        assertThat(UpgradeService.warning(plan).orElseThrow().message()).contains("refuses all writes");
         assertThat(UpgradeService.warning(plan.withFeatureLevel(FeatureLevel.LOWEST_SERVED))
-                        .orElseThrow())
+                        .orElseThrow()
+                        .message())
                 .doesNotContain("refuses");
     }
 
     @Test
     void warning_lastsUntilTheUpgradeIsFinalized() {
-        assertThat(UpgradeService.warning(plan).orElseThrow()).contains("nexus upgrade finalize");
+        assertThat(UpgradeService.warning(plan).orElseThrow().message()).contains("nexus upgrade finalize");
         assertThat(UpgradeService.warning(plan.withFeatureLevel(FeatureLevel.HIGHEST)))
                 .isEmpty();
     }
