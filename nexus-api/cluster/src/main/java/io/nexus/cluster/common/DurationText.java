@@ -22,8 +22,12 @@ public final class DurationText {
     private static final Duration MAX = Duration.ofDays(1_000_000_000);
 
     private static final String AMOUNT = "(\\d{1,18}(?:\\.\\d{1,9})?)";
+    /** Also matches the spellings of {@link #describe}, of other messages and of systemd, such as {@code 1 h 30 min}. */
     private static final Pattern WITH_UNITS =
-            Pattern.compile("(?=\\d)(?:#w)?(?:#d)?(?:#h)?(?:#m)?(?:#s)?(?:#ms)?".replace("#", AMOUNT));
+            Pattern.compile(Stream.of("w|weeks?", "d|days?", "h|hours?", "m|min|minutes?", "s|sec|seconds?", "ms")
+                    .map(unit -> "(?: ?" + AMOUNT + " ?(?:" + unit + "))?")
+                    .collect(Collectors.joining("", "(?=\\d)", "")));
+
     private static final Pattern ISO = Pattern.compile(
             "P(?=.)(?:#W)?(?:#D)?(?:T(?=.)(?:#H)?(?:#M)?(?:#S)?)?".replace("#", AMOUNT), Pattern.CASE_INSENSITIVE);
     /** The unit of each group of both patterns. */

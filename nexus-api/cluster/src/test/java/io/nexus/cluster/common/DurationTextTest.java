@@ -12,8 +12,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DurationTextTest {
     @ParameterizedTest
     @CsvSource({"0, 0 s", "600, 10 min", "3610, 1 h 10 s", "201600, 2 d 8 h"})
-    void description_omitsEmptyUnits(long seconds, String text) {
+    void description_omitsEmptyUnits_andIsReadAgain(long seconds, String text) {
         assertThat(DurationText.describe(seconds)).isEqualTo(text);
+        assertThat(DurationText.parse(text)).contains(Duration.ofSeconds(seconds));
     }
 
     @ParameterizedTest
@@ -21,6 +22,9 @@ class DurationTextTest {
         "500ms, PT0.5S",
         "2h, PT2H",
         "90m, PT90M",
+        "5min, PT5M",
+        "90 days, P90D",
+        "500 ms, PT0.5S",
         "1h30m, PT90M",
         "1.5h, PT90M",
         "7d, P7D",
