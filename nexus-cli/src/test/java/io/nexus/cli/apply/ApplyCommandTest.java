@@ -224,17 +224,25 @@ final class ApplyCommandTest {
         String valid = "pools:\n- {id: valid, cidr: 10.3.1.0/24}\n";
         Map<String, String> errors = Map.of(
                 "- {id: other, cidr: 10.3.0.128/25}",
-                        "3:21 pools[1].cidr: 10.3.0.128/25 overlaps 10.3.0.0/24 of pool 'taken'",
-                "- {id: edge, cidr: 10.3.3.0/24, replicas: 1, node: n9}", "pools[1].node: the cluster has no node n9",
-                "groups: [{id: g, pools: [valid, absent]}]", "3:25 groups[0].pools: Pool 'absent' does not exist",
-                "groups: [{id: taken, pools: [valid]}]", "groups[0].id: the cluster has a pool with this id",
-                "isps: [{id: i, realm: TAKEN.example}]", "isps[0].realm: Realm 'taken.example' already belongs",
+                "3:21 pools[1].cidr: 10.3.0.128/25 overlaps 10.3.0.0/24 of pool 'taken'",
+                "- {id: edge, cidr: 10.3.3.0/24, replicas: 1, node: n9}",
+                "pools[1].node: the cluster has no node n9",
+                "groups: [{id: g, pools: [valid, absent]}]",
+                "3:25 groups[0].pools: Pool 'absent' does not exist",
+                "groups: [{id: taken, pools: [valid]}]",
+                "groups[0].id: the cluster has a pool with this id",
+                "isps: [{id: i, realm: TAKEN.example}]",
+                "isps[0].realm: Realm 'taken.example' already belongs",
                 "reservations: [{pool_id: valid, ip: 10.3.1.1, mac: aabb.ccdd.eeff}]",
-                        "reservations[0].ip: pool valid withholds",
-                "reservations: [{pool_id: valid, ip: 10.3.2.9, subscriber_id: a}]", "reservations[0].ip: ",
-                "reservations: [{pool_id: valid, ip: 10.3.1.9}]", "reservations[0].subscriber_id: Specify exactly one",
+                "reservations[0].ip: pool valid withholds",
+                "reservations: [{pool_id: valid, ip: 10.3.1.9/24, subscriber_id: a}]",
+                "Write only the address, 10.3.1.9.",
+                "- {id: r, cidr: 10.3.2.0/24, range: 10.3.2.10-19}\nreservations: [{pool_id: r, ip: 10.3.2.9, subscriber_id: a}]",
+                "widen the range, and list the added part under on_request",
+                "reservations: [{pool_id: valid, ip: 10.3.1.9}]",
+                "reservations[0].subscriber_id: Specify exactly one",
                 "reservations: [&r {pool_id: valid, ip: 10.3.1.8, subscriber_id: a}, {<<: *r, ip: 10.3.1.9}]",
-                        "only one reservation");
+                "only one reservation");
         for (Map.Entry<String, String> error : errors.entrySet()) {
             assertThat(apply(ExitCode.USAGE, valid + error.getKey())).contains(error.getValue());
         }

@@ -1,7 +1,9 @@
 package io.nexus.statemachine.model;
 
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Parses addresses, subnets and ranges as people type them, or paste them from another server's configuration.
@@ -15,6 +17,8 @@ public final class TypedAddresses {
     private static final Pattern DASH = Pattern.compile(" ?[-\\u2010-\\u2015\\u2212] ?");
 
     private static final Pattern MASK_SEPARATOR = Pattern.compile("(?i) netmask | ?/ ?");
+    private static final Pattern LIST_SEPARATOR = Pattern.compile("[,; ]+");
+    private static final Pattern ADDRESS_WITH_LENGTH = Pattern.compile("([^/]+)/([1-9][0-9]{0,2})");
     private static final Pattern DHCPD_RANGE =
             Pattern.compile("(?i)range6?(?: dynamic-bootp)? ([0-9a-f.:]+)(?: ([0-9a-f]*[.:][0-9a-f.:]*))? ?;?");
     private static final Pattern DHCPD_SUBNET = Pattern.compile("(?i)(?:subnet6?|range6) ([0-9a-f.:]+/[0-9.]+) ?[;{]?");
@@ -35,7 +39,55 @@ public final class TypedAddresses {
 
     /** Parses a range, a subnet or a single address. */
     public static Parsed<AddressRange> range(String text) {
-        return AddressRange.parse(normalize(text));
+        String plain = normalize(text);
+        Parsed<AddressRange> range = AddressRange.parse(plain);
+        if (range.isOk()) {
+            return range;
+        }
+        List<AddressRange> values = several(plain);
+        if (isPairOfAddresses(values)) {
+            return Parsed.bad(
+                    "%s has two addresses; for a range, write a dash between them, and for a netmask, a slash",
+                    Quoted.of(text));
+        }
+        if (!values.isEmpty()) {
+            return Parsed.bad("%s has %d values; give each one as a separate entry", Quoted.of(text), values.size());
+        }
+        Prefix host = hostOfSubnet(plain);
+        return host == null ? range : Parsed.bad("%s For that one address, write %s", range.problem(), host.address());
+    }
+
+    /** Returns whether the text lists several ranges or subnets, as other servers allow for one pool. */
+    public static boolean hasSeveralRanges(String text) {
+        List<AddressRange> values = several(normalize(text));
+        return !values.isEmpty() && !isPairOfAddresses(values);
+    }
+
+    /** Returns the address of a text such as {@code 10.0.0.9/24}, which is how an IPAM writes a host. Otherwise returns null. */
+    public static @Nullable Prefix hostOfSubnet(String text) {
+        Matcher matcher = ADDRESS_WITH_LENGTH.matcher(text);
+        if (!matcher.matches() || AddressText.parsePrefix(text).isOk()) {
+            return null;
+        }
+        Prefix host = AddressText.parseAddress(matcher.group(1)).value();
+        return host != null
+                        && Integer.parseInt(matcher.group(2)) < host.family().bits()
+                ? host
+                : null;
+    }
+
+    /** Returns the values of a list of two or more valid ones, and nothing for any other text. */
+    private static List<AddressRange> several(String plain) {
+        List<Parsed<AddressRange>> parts =
+                LIST_SEPARATOR.splitAsStream(plain).map(AddressRange::parse).toList();
+        return parts.size() > 1 && parts.stream().allMatch(Parsed::isOk)
+                ? parts.stream().map(Parsed::get).toList()
+                : List.of();
+    }
+
+    private static boolean isPairOfAddresses(List<AddressRange> values) {
+        return values.size() == 2
+                && values.stream().allMatch(value -> value.first().equals(value.last()));
     }
 
     /**

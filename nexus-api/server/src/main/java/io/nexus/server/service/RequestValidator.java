@@ -16,6 +16,7 @@ import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.PoolRules;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.TypedAddresses;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -153,16 +154,24 @@ public final class RequestValidator {
         if (ip.isEmpty()) {
             return null;
         }
+        Prefix host = pool.unitLength() == pool.cidr().family().bits() ? TypedAddresses.hostOfSubnet(ip) : null;
+        if (host != null) {
+            throw invalid(
+                    "ip", "%s has the prefix length of its subnet. Write only the address, %s.", ip, host.address());
+        }
         Prefix parsedPrefix = value("ip", AddressText.parseAddressOrPrefix(ip));
         if (!pool.contains(parsedPrefix)) {
             String kind = pool.range() == null ? "CIDR" : "range";
             throw invalid(
                     "ip",
-                    "%s is not inside %s, the %s of pool %s.",
+                    "%s is not inside %s, the %s of pool %s.%s",
                     parsedPrefix,
                     pool.addressesText(),
                     kind,
-                    pool.id());
+                    pool.id(),
+                    pool.subnet().contains(parsedPrefix)
+                            ? " To use this address, widen the range, and list the added part under on_request, so that no other subscriber gets an address from it."
+                            : "");
         }
         int unit = pool.unitLength();
         boolean bare = ip.indexOf('/') < 0;

@@ -96,6 +96,8 @@ final class PoolAddressParser {
 
     /** Null if neither field holds a range. */
     private static @Nullable AddressRange range(String cidr, String range, int prefixLength) {
+        requireOneRange("cidr", cidr);
+        requireOneRange("range", range);
         if (!PoolRange.isRange(cidr)) {
             return range.isEmpty() ? null : RequestValidator.value("range", PoolRange.parse(range, prefixLength));
         }
@@ -104,6 +106,12 @@ final class PoolAddressParser {
             throw RequestValidator.invalid("cidr", "If range is set, cidr must be the subnet, such as 10.0.0.0/24.");
         }
         return inCidr;
+    }
+
+    private static void requireOneRange(String field, String text) {
+        if (TypedAddresses.hasSeveralRanges(text)) {
+            throw RequestValidator.invalid(field, "%s.", PoolRequestValidator.ONE_RANGE_ADVICE);
+        }
     }
 
     private static @Nullable Prefix namedSubnet(String cidr, AddressRange range) {

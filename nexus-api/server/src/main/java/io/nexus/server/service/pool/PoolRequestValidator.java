@@ -28,6 +28,11 @@ import org.jspecify.annotations.Nullable;
  * {@link RequestValidator}. Stateless.
  */
 public final class PoolRequestValidator {
+    /** What to do with a pool of another server that has several ranges. */
+    public static final String ONE_RANGE_ADVICE =
+            "A pool has one range or subnet. Give the range from the first to the last address"
+                    + " and list the gaps under exclusions, or create a pool for each range and put these pools into a group";
+
     private PoolRequestValidator() {}
 
     public static PoolSpec spec(Requests.NewPool pool) {
