@@ -2,15 +2,12 @@ package io.nexus.cli.apply;
 
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
-import io.nexus.server.config.ConfigText;
 import io.nexus.server.config.YamlDocument;
-import io.nexus.statemachine.model.Parsed;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitOption;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -29,10 +26,8 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
 /** The objects in a set of YAML files, and the errors that have been found in them so far. */
 public final class ConfigFiles {
-    static final int FILE_BYTES_MAX = 32 << 20;
-
     private static final int FILES_MAX = 10_000;
-    private static final long TOTAL_CHARACTERS_MAX = 2L * FILE_BYTES_MAX;
+    private static final long TOTAL_CHARACTERS_MAX = 2L * YamlDocument.FILE_BYTES_MAX;
 
     private final List<String> errors = new ArrayList<>();
     private final Map<ObjectKind, List<Definition>> definitions = new EnumMap<>(ObjectKind.class);
@@ -55,8 +50,6 @@ public final class ConfigFiles {
                         config.readFile(file);
                     }
                 }
-            } catch (NoSuchFileException e) {
-                config.errors.add(e.getFile() + ": does not exist");
             } catch (IOException | UncheckedIOException e) {
                 config.errors.add(path + ": cannot be read: " + e);
             }
@@ -102,22 +95,17 @@ public final class ConfigFiles {
         return String.valueOf(path.getFileName());
     }
 
-    private void readFile(Path file) throws IOException {
-        Parsed<String> text =
-                ConfigText.read(file.toString().equals("-") ? Path.of("/dev/stdin") : file, FILE_BYTES_MAX);
-        if (!text.isOk()) {
-            errors.add(file + ": " + text.problem());
-            return;
-        }
-        totalCharacters += text.get().length();
+    private void readFile(Path file) {
+        YamlDocument yaml = YamlDocument.read(file, errors);
+        List<Node> documents = yaml.composeAll();
+        totalCharacters += yaml.expandedLength();
         if (totalCharacters > TOTAL_CHARACTERS_MAX) {
             throw new CommandException(
                     ExitCode.USAGE,
                     "The files are larger than " + (TOTAL_CHARACTERS_MAX >> 20)
                             + " MiB together. Apply them in several runs.");
         }
-        YamlDocument yaml = new YamlDocument(file.toString(), text.get(), errors);
-        yaml.compose().ifPresent(root -> readSections(yaml, root));
+        documents.forEach(root -> readSections(yaml, root));
     }
 
     private void readSections(YamlDocument yaml, Node root) {

@@ -5,12 +5,14 @@ import com.google.protobuf.Message;
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.cluster.error.ProblemException;
 import io.nexus.server.config.YamlDocument;
+import io.nexus.server.service.pool.PoolRequestValidator;
 import io.nexus.statemachine.model.Parsed;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.nodes.Node;
@@ -47,7 +49,7 @@ final class Definition {
             known.put(NODE, CreatePoolRequest.getDescriptor().findFieldByName(NODE));
         }
         String example = known.keySet().iterator().next();
-        for (NodeTuple entry : yaml.mergedEntries(node, path, "fields such as \"" + example + ": NAME\"")) {
+        for (NodeTuple entry : yaml.entries(node, path, "fields such as \"" + example + ": NAME\"")) {
             String name = YamlDocument.scalar(entry.getKeyNode());
             Node value = entry.getValueNode();
             FieldDescriptor field = known.get(name);
@@ -67,7 +69,7 @@ final class Definition {
     private void set(Message.Builder builder, FieldDescriptor field, Node value, String fieldPath) {
         if (field.isMapField()) {
             List<FieldDescriptor> keyAndValue = field.getMessageType().getFields();
-            for (NodeTuple entry : yaml.mergedEntries(value, fieldPath, "entries such as \"NAME: VALUE\"")) {
+            for (NodeTuple entry : yaml.entries(value, fieldPath, "entries such as \"NAME: VALUE\"")) {
                 String key = YamlDocument.scalar(entry.getKeyNode());
                 scalar(entry.getValueNode(), keyAndValue.get(1), fieldPath + "." + key)
                         .ifPresent(text -> builder.addRepeatedField(
@@ -91,6 +93,10 @@ final class Definition {
     }
 
     private Optional<Object> scalar(Node value, FieldDescriptor field, String fieldPath) {
+        if (value instanceof SequenceNode && Set.of("cidr", "range").contains(field.getName())) {
+            yaml.error(value, fieldPath, "expected one value, got a list. " + PoolRequestValidator.ONE_RANGE_ADVICE);
+            return Optional.empty();
+        }
         if (!(value instanceof ScalarNode scalar)) {
             yaml.error(
                     value,

@@ -11,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +51,13 @@ final class ConfigFilesTest {
             policy: first            | 4:11 pools[0].policy: expected one of rotate, lowest, lru, random
             all_addresses: maybe     | 4:18 pools[0].all_addresses: expected true or false
             prefix_length: 29        | 4:18 pools[0].prefix_length: this pool gives out single addresses
+            dns: !include dns.yaml   | 4:8 Nexus does not evaluate tags
+            space: !!binary YQ==     | 4:10 Nexus does not evaluate tags
+            gateway: 2001:db8::      | 4:21 not valid YAML: mapping values are not allowed here; quote a value that ends with a colon
+            range: 10.0.0.2 10.0.0.9 | 4:10 pools[0].range: '10.0.0.2 10.0.0.9' has two addresses; for a range, write a dash
+            range: 10.0.0.2-9,10.0.0.20-29 | 4:10 pools[0].range: A pool has one range or subnet.
+            range: [10.0.0.2-9]      | 4:10 pools[0].range: expected one value, got a list. A pool has one range
+            exclusions: [10.0.0.9/24] | 4:15 pools[0].exclusions: '10.0.0.9/24' has host bits set; did you mean 10.0.0.0/24? For that one address, write 10.0.0.9
             node: n1                 | 4:9 pools[0].node: only a pool with "replicas: 1" has a node
             """)
     void error_namesFileLineAndField(String line, String message) {
@@ -66,8 +75,7 @@ final class ConfigFilesTest {
                 "pools: [&a {<<: *a}]",
                 "pools: [{<<: 5}]",
                 "[1]",
-                "pools: {id: a}",
-                "pools: []\n---\npools: []"
+                "pools: {id: a}"
             })
     void fileWithoutTheExpectedShape_isRefused(String text) {
         assertThatThrownBy(() -> read(text))
@@ -118,5 +126,45 @@ final class ConfigFilesTest {
         Files.writeString(nested, "groups: [{id: a, pools: [a]}]");
         assertThatThrownBy(() -> new DesiredConfig(ConfigFiles.read(List.of(dir))))
                 .hasMessageContainingAll("b.YML:1:15 groups[0].id: the id a is already used at", "a.yaml:2:7");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {" - 10.0.0.200", " -10.0.0.200", "   - 200"})
+    void listEntryThatIsIndentedTooFar_doesNotBecomeARange(String entry) {
+        assertThatThrownBy(() -> read(POOL + "  exclusions:\n  - 10.0.0.2\n  " + entry))
+                .hasMessageContainingAll("p.yaml:6:", "YAML joins this line");
+    }
+
+    @Test
+    void severalDocuments_wrappedText_andStandardTags_areRead() throws IOException {
+        DesiredConfig config = read("""
+                ---
+                pools: [{id: !!str 1, cidr: 10.0.0.0/24}]
+                ---
+                pools:
+                - id: b
+                  cidr: 10.0.1.0/24
+                  metadata:
+                    note: a long
+                      text
+                ---
+                """);
+
+        assertThat(config.pools).containsOnlyKeys("1", "b");
+        assertThat(config.pools.get("b").value().metadata()).containsEntry("note", "a long text");
+    }
+
+    @Test
+    void aliases_areLimitedByWhatTheyRepeat() throws IOException {
+        String entries =
+                IntStream.range(0, 4_000).mapToObj(i -> "k" + i + ": v").collect(Collectors.joining(", "));
+        assertThatThrownBy(() -> read("pools:\n- &p {id: a, metadata: {" + entries + "}}\n" + "- *p\n".repeat(4_000)))
+                .hasMessageMatching("(?s).*p.yaml:\\d+:3 the aliases up to here repeat more than 8 MiB.*");
+
+        String pools = IntStream.range(0, 5_000)
+                .mapToObj(i -> "- {<<: *p, id: p" + i + "}\n")
+                .collect(Collectors.joining());
+        assertThat(read("pools:\n- &p {id: a, cidr: 10.0.0.0/24}\n" + pools).pools)
+                .hasSize(5_001);
     }
 }

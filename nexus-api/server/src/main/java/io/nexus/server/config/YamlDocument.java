@@ -1,18 +1,21 @@
 package io.nexus.server.config;
 
+import io.nexus.statemachine.model.Parsed;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.composer.Composer;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
@@ -25,13 +28,16 @@ import org.snakeyaml.engine.v2.nodes.Tag;
 
 /** Parses a YAML file into nodes, and collects up to 100 errors about them, each with its line and column. */
 public final class YamlDocument {
+    /** The limit for a file that a command reads. A node's own files have lower limits. */
+    public static final int FILE_BYTES_MAX = 32 << 20;
+
     private static final int ERRORS_MAX = 100;
-    /** Every entry of the RADIUS clients file may refer to shared lists. The parser does not copy them. */
-    private static final int ALIASES_MAX = 4_096;
+    private static final Pattern UNQUOTED_IPV6 = Pattern.compile("::([\\s,\\]}]|$)");
 
     private final String file;
     private final String text;
     private final List<String> errors;
+    private long aliasedCharacters;
 
     /** @param errors the list to which error messages are added */
     public YamlDocument(String file, String text, List<String> errors) {
@@ -40,44 +46,85 @@ public final class YamlDocument {
         this.errors = errors;
     }
 
-    /** Returns the document, or nothing if the text is empty or is not YAML. */
+    /** Reads a file, or standard input for {@code -}. If that fails, it adds an error and returns an empty document. */
+    public static YamlDocument read(Path file, List<String> errors) {
+        Parsed<String> text;
+        try {
+            text = ConfigText.read(file.toString().equals("-") ? Path.of("/dev/stdin") : file, FILE_BYTES_MAX);
+        } catch (NoSuchFileException e) {
+            text = Parsed.bad("does not exist");
+        } catch (IOException e) {
+            text = Parsed.bad("cannot be read: %s", e);
+        }
+        if (!text.isOk()) {
+            errors.add(file + ": " + text.problem());
+        }
+        return new YamlDocument(file.toString(), text.isOk() ? text.get() : "", errors);
+    }
+
+    /** Returns the only document, or nothing if the text is empty or is not YAML. */
     public Optional<Node> compose() {
+        List<Node> documents = composeAll();
+        if (documents.size() > 1) {
+            error(
+                    documents.get(1),
+                    "",
+                    "this file can have only one document; move the settings after the \"---\" into the first one");
+            return Optional.empty();
+        }
+        return documents.stream().findFirst();
+    }
+
+    /** Returns the documents that are not empty, or none if the text is not YAML. */
+    public List<Node> composeAll() {
         LoadSettings settings = LoadSettings.builder()
                 .setLabel(file)
                 .setCodePointLimit(Integer.MAX_VALUE) // whoever reads the file has limited its size
                 .setUseMarks(true)
                 .setAllowNonScalarKeys(true)
-                .setMaxAliasesForCollections(ALIASES_MAX)
+                .setMaxAliasesForCollections(Integer.MAX_VALUE) // CheckedYamlParser limits what they repeat
                 .build();
+        CheckedYamlParser parser = new CheckedYamlParser(settings, text);
         try {
-            return new Compose(settings).composeString(text).filter(node -> !isNull(node));
+            List<Node> documents = new ArrayList<>();
+            new Composer(settings, parser).forEachRemaining(documents::add);
+            documents.removeIf(YamlDocument::isNull);
+            aliasedCharacters = parser.aliasedCharacters();
+            return documents;
+        } catch (CheckedYamlParser.RefusedException e) {
+            errors.add(position(e.line, e.column) + " " + e.getMessage());
         } catch (MarkedYamlEngineException e) {
             String problem = e.getProblem() == null ? e.getContext() : e.getProblem();
-            errors.add(position(e.getProblemMark().or(e::getContextMark)) + " not valid YAML: " + explain(problem));
+            Optional<Mark> mark = e.getProblemMark().or(e::getContextMark);
+            String line = mark.map(Mark::getLine).map(parser::line).orElse("");
+            errors.add(position(mark) + " not valid YAML: " + explain(problem, line));
         } catch (YamlEngineException e) {
             errors.add(file + ": not valid YAML: " + e.getMessage());
         } catch (NumberFormatException e) {
             errors.add(file + ": not valid YAML: a number in an escape or a directive is incomplete or too large");
-        } catch (StackOverflowError e) { // the parser is recursive and has no limit on the depth
-            errors.add(file + ": not valid YAML: lists or sections are nested too deeply");
         }
-        return Optional.empty();
+        return List.of();
+    }
+
+    /** Returns the length that the composed text would have if each alias were replaced by its value. */
+    public long expandedLength() {
+        return text.length() + aliasedCharacters;
     }
 
     /** Removes the text that the parser repeats, which may be a secret, and adds the remedy for common mistakes. */
-    private String explain(String problem) {
-        if (problem.equals("but found another document")) {
-            return "a file can have only one document; remove this \"---\" or split the file";
-        }
+    private String explain(String problem, String line) {
         if (text.contains(":\u00A0") && problem.startsWith("mapping values")) {
             return problem + "; the file has a no-break space after a colon, which must be a plain space";
         }
-        return problem.replaceFirst("(?s)(undefined alias|undefined tag handle) .*", "$1")
-                + (problem.startsWith("expected ',' or ']'") ? "; quote each value that contains [ ] { or }" : "");
+        String shown = problem.replaceFirst("(?s)(undefined alias|undefined tag handle) .*", "$1");
+        if (UNQUOTED_IPV6.matcher(line).find()) {
+            return shown + "; quote a value that ends with a colon, as in \"2001:db8::\"";
+        }
+        return shown + (problem.startsWith("expected ',' or ']'") ? "; quote each value that contains [ ] { or }" : "");
     }
 
-    /** Returns the entries of a mapping. An entry with a duplicate or non-scalar key is reported and skipped. */
-    public List<NodeTuple> entries(Node node, String path, String expected) {
+    /** Returns the entries that are written in a mapping. An entry with a duplicate or non-scalar key is reported and skipped. */
+    private List<NodeTuple> ownEntries(Node node, String path, String expected) {
         if (!(node instanceof MappingNode mapping)) {
             error(node, path, "expected " + expected + ", got " + describe(node));
             return List.of();
@@ -90,7 +137,7 @@ public final class YamlDocument {
             if (name == null) {
                 error(tuple.getKeyNode(), path, "expected a name as key, got " + describe(tuple.getKeyNode()));
             } else if (!seen.add(name)) {
-                error(tuple.getKeyNode(), full, "duplicate key; remove one of the two");
+                error(tuple.getKeyNode(), full, "duplicate key; combine the two, or remove one");
             } else {
                 entries.add(tuple);
             }
@@ -99,16 +146,15 @@ public final class YamlDocument {
     }
 
     /**
-     * Like {@link #entries}, but also returns the entries of the mappings that the merge key {@code <<} names, unless an earlier one has the
-     * same key. The parser's own merging is not used, because it never ends for a mapping that merges itself.
+     * Returns the entries of a mapping, and those of the mappings that its merge key {@code <<} names, unless an earlier one has the
+     * same key. The parser's own merging is not used, because it would hide a duplicate key.
      */
-    public List<NodeTuple> mergedEntries(Node node, String path, String expected) {
+    public List<NodeTuple> entries(Node node, String path, String expected) {
         Map<String, NodeTuple> entries = new LinkedHashMap<>();
-        Set<Node> visited = Collections.newSetFromMap(new IdentityHashMap<>());
+
         Deque<Node> mappings = new ArrayDeque<>(List.of(node));
         while (!mappings.isEmpty()) {
-            Node mapping = mappings.pop();
-            for (NodeTuple entry : visited.add(mapping) ? entries(mapping, path, expected) : List.<NodeTuple>of()) {
+            for (NodeTuple entry : ownEntries(mappings.pop(), path, expected)) {
                 if (!(entry.getKeyNode() instanceof ScalarNode key
                         && key.isPlain()
                         && key.getValue().equals("<<"))) {
@@ -145,8 +191,11 @@ public final class YamlDocument {
     }
 
     private String position(Optional<Mark> mark) {
-        return mark.map(m -> file + ":" + (m.getLine() + 1) + ":" + (m.getColumn() + 1))
-                .orElse(file);
+        return mark.map(m -> position(m.getLine(), m.getColumn())).orElse(file);
+    }
+
+    private String position(int line, int column) {
+        return file + ":" + (line + 1) + ":" + (column + 1);
     }
 
     public static String scalar(Node node) {

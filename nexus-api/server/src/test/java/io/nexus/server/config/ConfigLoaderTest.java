@@ -304,7 +304,7 @@ final class ConfigLoaderTest {
                         "f:3:10 cluster.peers: expected a list, got \"nexus-1:9002\"",
                         "f:4:3 cluster.segmets: unknown key; did you mean segments?",
                         "f:5:13 cluster.segments: expected a whole number from 1 to 64, or auto, got the string \"12\"",
-                        "f:8:3 clset.sync_interval: duplicate key; remove one of the two",
+                        "f:8:3 clset.sync_interval: duplicate key; combine the two, or remove one",
                         "f:7:18 clset.sync_interval: expected a duration like 5s (units ms, s, m, h), got \"5\"",
                         "f:10:18 hashring.virtual_nodes: expected a whole number from 1 to 1000, got \"many\"",
                         "f:11:16 hashring.replication: expected a whole number from 0 to 7, got \"9\"",

@@ -4,13 +4,9 @@ import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.transfer.timer.TimerConfig.Bng;
 import io.nexus.cluster.common.DurationText;
-import io.nexus.server.config.ConfigText;
 import io.nexus.server.config.YamlDocument;
 import io.nexus.statemachine.command.ListingStep;
 import io.nexus.statemachine.model.Ids;
-import io.nexus.statemachine.model.Parsed;
-import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -48,20 +44,8 @@ public final class TimerConfigFile {
 
     /** Reads the file, or throws a {@link CommandException} with one line for each error. */
     public static TimerConfig read(Path file) {
-        Parsed<String> text;
-        try {
-            text = ConfigText.read(file);
-        } catch (IOException e) {
-            throw new CommandException(
-                    ExitCode.USAGE,
-                    file + (e instanceof NoSuchFileException ? ": does not exist" : ": cannot be read: " + e),
-                    e);
-        }
-        if (!text.isOk()) {
-            throw new CommandException(ExitCode.USAGE, file + ": " + text.problem());
-        }
         List<String> errors = new ArrayList<>();
-        YamlDocument yaml = new YamlDocument(file.toString(), text.get(), errors);
+        YamlDocument yaml = YamlDocument.read(file, errors);
         return yaml.compose()
                 .map(new TimerConfigFile(yaml)::config)
                 .filter(config -> errors.isEmpty())

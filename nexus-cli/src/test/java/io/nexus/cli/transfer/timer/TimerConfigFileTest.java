@@ -72,11 +72,28 @@ final class TimerConfigFileTest {
             period: 5m;bngs:;- name: a;  command: [x];  command: [y]      | :5:3 bngs[0].command: duplicate key
             period: 1m;bngs:;- name: a;  command: [x];  command_timeout: 31s | :5:20 bngs[0].command_timeout: must be between 1 s and 30 s
             period: 5m;bngs:;- {name: a, command: [x]};- {name: a, command: [y], pools: [p]} | :4:3 bngs[1].name: an earlier entry
+            period: 5m;bngs:;- name: !env NAME                            | :3:9 Nexus does not evaluate tags
+            period: 5m;bngs:;- name: a;  command:;  - ssh;   - a          | :6:4 YAML joins this line
+            period: 5m;---;period: 1m                                     | :3:1 this file can have only one document
             period: 5m;bngs: [                                            | :2:8 not valid YAML
             """)
     void error_namesTheFileTheLineAndTheField(String text, String expected) {
         assertThatThrownBy(() -> read(text.replace(';', '\n')))
                 .isInstanceOf(CommandException.class)
                 .hasMessageStartingWith(dir.resolve("bngs.yaml") + expected);
+    }
+
+    @Test
+    void mergeKey_andSystemdsSpellingOfAPeriod_areRead() throws IOException {
+        TimerConfig config = read("""
+                period: 5min
+                bngs:
+                - &first {name: a, command: [x], command_timeout: 1 min}
+                - {<<: *first, name: b}
+                """);
+
+        assertThat(config.period()).hasMinutes(5);
+        assertThat(config.bngs().get(1))
+                .isEqualTo(new Bng("b", List.of("x"), List.of(), "", Duration.ofMinutes(1), ""));
     }
 }
