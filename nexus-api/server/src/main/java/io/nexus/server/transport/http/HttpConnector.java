@@ -9,6 +9,9 @@ import java.net.InetSocketAddress;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
@@ -51,9 +54,14 @@ final class HttpConnector extends ServerConnector {
     private static final long REQUEST_IDLE_TIMEOUT_MILLIS = 10_000;
 
     private static final long DEADLINE_CHECK_MILLIS = 500;
+    /** At the connection limit, a client still gets this long to begin its request. */
+    private static final long EVICTABLE_AFTER_MILLIS = 1_000;
+    /** One check evicts at most one connection in this many, so that clients which call regularly keep theirs. */
+    private static final int EVICTED_ONE_IN = 8;
 
     private final @Nullable HandshakeFailures failures;
     private final boolean requiresTls;
+    private final int connectionsMax;
 
     /**
      * Creates the connector. The server's first handler must be an {@link EntryHandler}.
@@ -63,6 +71,7 @@ final class HttpConnector extends ServerConnector {
     HttpConnector(Server server, HttpConfiguration http, HttpServer.Settings settings, int selectors, Meters meters) {
         super(server, null, null, null, ACCEPTORS, selectors, factories(http, settings));
         NodeTls tls = settings.tls();
+        this.connectionsMax = settings.connectionsMax();
         this.failures = tls == null ? null : new HandshakeFailures(meters, "http");
         this.requiresTls = tls != null && tls.settings().clientMode() == TlsSettings.ClientMode.REQUIRE;
         InetSocketAddress address = settings.address();
@@ -117,12 +126,27 @@ final class HttpConnector extends ServerConnector {
         closeOverdueConnections(System.nanoTime());
     }
 
+    /**
+     * Jetty's idle timeout only shuts down the output, and the connection keeps its place under the limit until the client
+     * closes it or the timeout passes again. This method therefore closes idle connections too.
+     */
     void closeOverdueConnections(long nowNanos) {
-        for (EndPoint endPoint : getConnectedEndPoints()) {
-            if (TimedEndPoint.of(endPoint).isOverdue(nowNanos)) {
+        record Idle(EndPoint endPoint, long millis) {}
+        List<EndPoint> all = List.copyOf(getConnectedEndPoints());
+        List<Idle> evictable = new ArrayList<>();
+        for (EndPoint endPoint : all) {
+            TimedEndPoint socket = TimedEndPoint.of(endPoint);
+            long idleMillis = TimeUnit.NANOSECONDS.toMillis(socket.idleNanos(nowNanos));
+            if (socket.isOverdue(nowNanos) || idleMillis > IDLE_TIMEOUT_MILLIS) {
                 endPoint.close();
+            } else if (all.size() >= connectionsMax && idleMillis > EVICTABLE_AFTER_MILLIS) {
+                evictable.add(new Idle(endPoint, idleMillis));
             }
         }
+        evictable.stream()
+                .sorted(Comparator.comparingLong(Idle::millis).reversed())
+                .limit(connectionsMax / EVICTED_ONE_IN)
+                .forEach(idle -> idle.endPoint().close());
     }
 
     private record HandshakeListener(NodeTls tls) implements SslHandshakeListener {

@@ -89,10 +89,10 @@ final class TimedEndPoint extends SocketChannelEndPoint {
         }
     }
 
-    /** Called when the handshake or a request is complete. Only the idle timeout applies until the next byte. */
+    /** Called when the handshake or a request is complete. The connection is idle until the next byte. */
     void onIdle() {
         synchronized (lock) {
-            phase = Phase.IDLE;
+            start(Phase.IDLE);
         }
     }
 
@@ -110,6 +110,13 @@ final class TimedEndPoint extends SocketChannelEndPoint {
             }
             phase = Phase.FAILED;
             return true;
+        }
+    }
+
+    /** Returns for how long the connection has been waiting for the first byte of a request, or 0 if it is not waiting. */
+    long idleNanos(long nowNanos) {
+        synchronized (lock) {
+            return phase == Phase.CONNECTED || phase == Phase.IDLE ? nowNanos - phaseStartNanos : 0;
         }
     }
 

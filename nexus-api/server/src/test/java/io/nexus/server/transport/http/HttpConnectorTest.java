@@ -18,6 +18,8 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.eclipse.jetty.io.Content;
@@ -25,6 +27,7 @@ import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.ssl.SslConnection;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.HttpConfiguration;
+import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.server.Server;
@@ -37,6 +40,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class HttpConnectorTest {
     private static final String REQUEST = "GET / HTTP/1.1\r\nHost: balancer.example\r\n\r\n";
+
+    private static final int CONNECTIONS_MAX = 16;
 
     private final Meters meters = new Meters();
     private final Server server = new Server();
@@ -75,7 +80,11 @@ final class HttpConnectorTest {
             tls = files.load();
         }
         var settings = new HttpServer.Settings(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 8, 64, Duration.ofSeconds(30), tls);
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                8,
+                CONNECTIONS_MAX,
+                Duration.ofSeconds(30),
+                tls);
         connector = new HttpConnector(server, new HttpConfiguration(), settings, 1, meters);
         server.addConnector(connector);
         server.setHandler(new HttpConnector.EntryHandler(new ClientNameHandler()));
@@ -158,6 +167,48 @@ final class HttpConnectorTest {
             assertThat(connector.getConnectedEndPoints()).hasSize(2);
             // With a timeout, closing a TLS socket waits for the server, which does not read during a stream.
             stream.setSoTimeout(0);
+        }
+    }
+
+    @Test
+    void idleConnection_freesItsPlaceAfterThirtySeconds_althoughTheClientKeepsItOpen() throws Exception {
+        start(null);
+        try (Socket silent = connect();
+                Socket used = connect()) {
+            exchange(used, REQUEST);
+            await().until(() -> connector.getConnectedEndPoints().size() == 2);
+
+            await().until(() -> {
+                advance(31);
+                return connector.getConnectedEndPoints().isEmpty();
+            });
+            assertThat(silent.getInputStream().read()).isEqualTo(-1);
+        }
+    }
+
+    @Test
+    void atTheLimit_theLongestIdleConnectionsMakeRoom_andAStreamStays() throws Exception {
+        server.addBean(new NetworkConnectionLimit(CONNECTIONS_MAX, server));
+        start(null);
+        List<Socket> sockets = new ArrayList<>();
+        try (Socket stream = connect()) {
+            exchange(stream, REQUEST.replace("GET /", "GET /stream"));
+            while (sockets.size() < CONNECTIONS_MAX - 1) {
+                sockets.add(connect());
+                exchange(sockets.get(sockets.size() - 1), REQUEST);
+            }
+
+            try (Socket probe = connect()) {
+                assertThat(exchange(probe, REQUEST)).startsWith("HTTP/1.1 200");
+            }
+            assertThat(sockets.get(0).getInputStream().read()).isEqualTo(-1);
+            assertThat(exchange(sockets.get(sockets.size() - 1), REQUEST)).startsWith("HTTP/1.1 200");
+            assertThat(connector.getConnectedEndPoints())
+                    .anyMatch(open -> open.getRemoteSocketAddress().equals(stream.getLocalSocketAddress()));
+        } finally {
+            for (Socket socket : sockets) {
+                socket.close();
+            }
         }
     }
 
