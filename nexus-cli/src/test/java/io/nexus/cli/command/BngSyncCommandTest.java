@@ -419,6 +419,6 @@ final class BngSyncCommandTest {
 
         assertThat(nexus.ok("radius report"))
                 .contains("Findings:", "Not every session had to report")
-                .doesNotContain("Not safe");
+                .doesNotContain("Not safe", "Steps:", "BLOCKED BY", "old allocator", "shadow");
     }
 }

@@ -3252,9 +3252,11 @@ components:
 
     RadiusReport:
       type: object
-      required: [safe_to_cut_over, obstacles, since_seconds, nodes, bngs, senders, uncovered, pool_commands, conflicts, steps, blind_spots, missing_attributes]
+      required: [safe_to_cut_over, obstacles, since_seconds, nodes, bngs, senders, uncovered, pool_commands, conflicts, steps, blind_spots, missing_attributes,
+        no_old_allocator]
       properties:
         safe_to_cut_over: {type: boolean, description: 'Nexus knows every session, so it can replace the old allocator.'}
+        no_old_allocator: {type: boolean, description: 'Every BNG uses the nodes, no copy arrived and no pool is shared, so no step is left.'}
         obstacles: {type: array, items: {$ref: '#/components/schemas/RadiusObstacle'}, description: 'Why it is not safe; empty if it is.'}
         since_seconds: {type: integer}
         nodes: {type: array, items: {$ref: '#/components/schemas/RadiusNodeStatus'}}

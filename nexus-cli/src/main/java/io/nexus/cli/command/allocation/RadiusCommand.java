@@ -70,7 +70,9 @@ public final class RadiusCommand {
                 printMissingAttributes(report);
                 printUncovered(report);
                 printConflicts(report);
-                printSteps(report);
+                if (!report.getNoOldAllocator()) {
+                    printSteps(report);
+                }
                 printVerdict(report);
             }
             return ExitCode.OK.code();
@@ -215,7 +217,9 @@ public final class RadiusCommand {
         }
 
         private void printVerdict(RadiusReport report) {
-            if (report.getSafeToCutOver()) {
+            if (report.getNoOldAllocator()) {
+                server.print(report.getObstaclesCount() == 0 ? "No findings." : "Findings:");
+            } else if (report.getSafeToCutOver()) {
                 server.print("Safe to cut over: Nexus knew every session that reported in the last "
                         + report.getSinceSeconds() + " s. Check that every BNG is listed above, and follow its step.");
             } else {
@@ -223,11 +227,11 @@ public final class RadiusCommand {
                         && report.getStepsList().stream()
                                 .allMatch(bng -> bng.getStep().equals("MOVED"));
                 server.print(hasNoTrial ? "No listed BNG is in shadow mode. Findings:" : "Not safe to cut over:");
-                report.getObstaclesList().forEach(obstacle -> {
-                    server.print("  - " + TerminalText.escape(obstacle.getMessage()));
-                    printCommands("      ", obstacle.getCommandsList());
-                });
             }
+            report.getObstaclesList().forEach(obstacle -> {
+                server.print("  - " + TerminalText.escape(obstacle.getMessage()));
+                printCommands("      ", obstacle.getCommandsList());
+            });
         }
 
         private <T> void section(String title, Table table, List<T> rows, Function<T, List<?>> cells) {

@@ -120,6 +120,7 @@ public final class RadiusReportService {
         return RadiusReport.newBuilder()
                 .setSafeToCutOver(obstacles.isEmpty())
                 .addAllObstacles(obstacles)
+                .setNoOldAllocator(hasNoOldAllocator(progress, logins, directory))
                 .addAllSteps(first(progress).stream()
                         .map(bng -> bng.describe(obstacles))
                         .toList())
@@ -135,6 +136,16 @@ public final class RadiusReportService {
                         id -> directory.byId(id) != null || context.resolver().localGroup(id) != null)))
                 .addAllConflicts(first(whole.getConflictsList()))
                 .build();
+    }
+
+    /** Without any BNG, the nodes may as well be waiting for the first copied packet of a shadow trial. */
+    private static boolean hasNoOldAllocator(
+            List<BngProgress> progress, Map<String, BngLogins> logins, PoolDirectory directory) {
+        return !progress.isEmpty()
+                && progress.stream().allMatch(bng -> bng.step() == BngProgress.Step.MOVED)
+                && logins.values().stream().noneMatch(BngLogins::getCopied)
+                && directory.all().stream()
+                        .allMatch(pool -> pool.spec().options().sharedRange() == null);
     }
 
     /** Returns the pools and groups in which Nexus' share is full, or is empty although a moved BNG needs it. */
