@@ -18,7 +18,10 @@ final class Remedies {
             case "POOL_EXHAUSTED" ->
                 with(
                         refusal,
-                        refusal.getIsGroup() ? "Add a pool to the group." : "Grow the pool, or use a pool group.",
+                        "See whether addresses are withheld, and what they wait for. Otherwise "
+                                + (refusal.getIsGroup()
+                                        ? "add a pool to the group."
+                                        : "grow the pool, or use a pool group."),
                         show);
             case "POOL_DRAINING" ->
                 with(
