@@ -189,8 +189,8 @@ class RequestHashTest {
         MembershipService membership = new MembershipService(
                 new DeadCluster(), cluster.router, ReplicationFactor.fixed(3), InstantSource.system(), node);
         check(cluster.membership.createToken(60, ID, deadline()), "930ab8aace2e0102");
-        check(membership.drain(node.name(), false, ID, deadline()), "5003ee4e4d21beef 120e659b");
-        check(membership.leave(node.name(), true, ID, deadline()), "f767080b78ec55f4 0c79c206");
+        check(membership.drain(node.name(), false, true, ID, deadline()), "5003ee4e4d21beef 120e659b");
+        check(membership.leave(node.name(), true, true, ID, deadline()), "f767080b78ec55f4 0c79c206");
         check(membership.remove(node.name(), ID, deadline()), "cdc38b6584d5db0d 00654488");
     }
 

@@ -8,7 +8,6 @@ import io.nexus.cli.command.option.RequestIdOption;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
-import io.nexus.cluster.common.Warning;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -22,7 +21,7 @@ import picocli.CommandLine.Option;
         description = {
             "Transfer a node's leaderships away before a restart.",
             "A drained node keeps its replicas and answers lookups. It stays drained across restarts,"
-                    + " until you run this command with --undo."
+                    + " until you run this command with --undo. The command refuses if the other nodes need this one."
         },
         footerHeading = "%nExamples:%n",
         footer = {"  nexus drain n2", "  nexus drain n2 --undo"})
@@ -35,6 +34,9 @@ public final class DrainCommand implements Callable<Integer> {
 
     @Mixin
     NodeArgument target = new NodeArgument();
+
+    @Mixin
+    ForceOption guard = new ForceOption();
 
     @Option(names = "--undo", description = "Allow the node to lead again.")
     boolean undo;
@@ -53,28 +55,22 @@ public final class DrainCommand implements Callable<Integer> {
             server.warnIgnored("--undo does not wait", "--wait");
         }
         String node = target.resolve(server);
-        NodeChange change = server.call(client -> client.ask(
-                ClusterServiceGrpc.getDrainNodeMethod(),
-                requestId.applyTo(DrainNodeRequest.newBuilder()
-                        .setNode(node)
-                        .setUndo(undo)
-                        .build())));
+        NodeChange change = ForceOption.sendPatiently(
+                waitSeconds,
+                () -> server.call(client -> client.ask(
+                        ClusterServiceGrpc.getDrainNodeMethod(),
+                        requestId.applyTo(DrainNodeRequest.newBuilder()
+                                .setNode(node)
+                                .setUndo(undo)
+                                .setForce(guard.force)
+                                .build()))));
         List<String> retained = new ArrayList<>();
-        List<String> brokenLinks = new ArrayList<>();
         boolean done = undo
                 || new MembershipWait(server).until(waitSeconds, status -> {
-                    brokenLinks.clear();
-                    status.getWarningDetailsList().stream()
-                            .filter(warning -> warning.getKind().equals(Warning.Kind.LINK_BROKEN.name()))
-                            .forEach(warning -> brokenLinks.add(warning.getMessage()));
                     retained.clear();
                     retained.addAll(MembershipWait.retainedLeaderships(status, change.getNodeId()));
                     return MembershipWait.transferableLeaderships(status, change.getNodeId()) <= 0;
                 });
-        brokenLinks.forEach(
-                link -> server.warn(
-                        link + ". If only this node reaches both, they cannot serve every pool while it is"
-                                + " drained, and stopping it can cost the quorum. In that case, repeat this command with --undo."));
         if (!done) {
             throw new CommandException(
                     ExitCode.UNAVAILABLE,

@@ -32,6 +32,9 @@ public final class LeaveCommand implements Callable<Integer> {
     @Mixin
     NodeArgument target = new NodeArgument();
 
+    @Mixin
+    ForceOption guard = new ForceOption();
+
     @Option(names = "--undo", description = "Cancel the removal. Replicas that have already moved return.")
     boolean undo;
 
@@ -49,12 +52,15 @@ public final class LeaveCommand implements Callable<Integer> {
             server.warnIgnored("--undo does not wait", "--wait");
         }
         String node = target.resolve(server);
-        NodeChange change = server.call(client -> client.ask(
-                ClusterServiceGrpc.getLeaveNodeMethod(),
-                requestId.applyTo(LeaveNodeRequest.newBuilder()
-                        .setNode(node)
-                        .setUndo(undo)
-                        .build())));
+        NodeChange change = ForceOption.sendPatiently(
+                waitSeconds,
+                () -> server.call(client -> client.ask(
+                        ClusterServiceGrpc.getLeaveNodeMethod(),
+                        requestId.applyTo(LeaveNodeRequest.newBuilder()
+                                .setNode(node)
+                                .setUndo(undo)
+                                .setForce(guard.force)
+                                .build()))));
         if (!undo
                 && !new MembershipWait(server)
                         .until(waitSeconds, status -> MembershipWait.hasLeft(status, change.getNodeId()))) {

@@ -111,8 +111,9 @@ class BrokenLinkSystemTest {
                 .contains(cutOff.name() + " cannot reach the peer port of " + leader.name())
                 .doesNotContain("The cluster survives");
 
-        assertThat(nexus(bridge, "drain", bridge.name())).contains("warning: the link between nodes " + ends);
-        operator(bridge).succeed("drain", bridge.name(), "--undo");
+        assertThat(nexus(bridge, "drain", bridge.name(), "--wait=1"))
+                .contains("could not all serve", "the link between nodes " + ends + " is broken");
+        assertThat(nexus(leader, "remove", "--dead", cutOff.name())).contains("is still running");
         assertThat(service.awaitService()).isEmpty();
     }
 

@@ -2,9 +2,9 @@ package io.nexus.server.service.cluster;
 
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
+import io.nexus.cluster.common.Remedy;
 import io.nexus.cluster.error.Problem;
 import io.nexus.cluster.membership.ClusterView;
-import io.nexus.cluster.membership.ClusterView.State;
 import io.nexus.cluster.membership.identity.ImmutableSettings;
 import io.nexus.cluster.membership.ring.ReplicationFactor;
 import io.nexus.cluster.raft.CommandRouter;
@@ -24,6 +24,7 @@ import io.nexus.statemachine.model.Reason;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -229,32 +230,54 @@ public final class MembershipService {
         }
     }
 
+    /** Unless forced, refuses a node without which others could not serve, because a drain is followed by a restart. */
     public CompletableFuture<StateChange> drain(
-            String node, boolean undo, Idempotency idempotency, CallContext context) {
+            String node, boolean undo, boolean force, Idempotency idempotency, CallContext context) {
         NodeEntry entry = find(node);
+        if (!undo && !force) {
+            refuseIfNeeded(entry, new NodeAbsenceCheck(cluster, entry.nodeId()).obstacleToStop());
+        }
         CatalogueCalls.Call call = catalogue.call("drain", node, idempotency, context, entry.nodeId(), undo);
         return undo
                 ? changeState(call, entry, MembershipState.DRAINING, MembershipState.ACTIVE)
                 : changeState(call, entry, MembershipState.ACTIVE, MembershipState.DRAINING);
     }
 
+    /** Unless forced, refuses a node without which others could not serve. */
     public CompletableFuture<StateChange> leave(
-            String node, boolean undo, Idempotency idempotency, CallContext context) {
+            String node, boolean undo, boolean force, Idempotency idempotency, CallContext context) {
         NodeEntry entry = find(node);
+        if (!undo && !force) {
+            refuseIfNeeded(entry, new NodeAbsenceCheck(cluster, entry.nodeId()).obstacleToLeave());
+        }
         CatalogueCalls.Call call = catalogue.call("leave", node, idempotency, context, entry.nodeId(), undo);
         return undo
                 ? changeState(call, entry, MembershipState.LEAVING, MembershipState.ACTIVE)
                 : changeState(call, entry, null, MembershipState.LEAVING);
     }
 
-    /** Removes a dead node. Fails while this node sees it as up. */
+    private static void refuseIfNeeded(NodeEntry entry, Optional<String> obstacle) {
+        if (obstacle.isPresent()) {
+            throw new Problem(
+                            Reason.MEMBERSHIP_REFUSED,
+                            "The other nodes could not all serve without node " + entry.name() + ", because "
+                                    + obstacle.get()
+                                    + ". Repair that first. Set force (--force) only if you accept that logins fail.",
+                            "force",
+                            null)
+                    .exception();
+        }
+    }
+
+    /** Removes a dead node. Fails while this node, or another node that it hears, reaches that node. */
     public CompletableFuture<StateChange> remove(String node, Idempotency idempotency, CallContext context) {
         NodeEntry entry = find(node);
-        if (cluster.liveness(entry.nodeId()).state() == State.UP) {
+        if (NodeAbsenceCheck.isRunning(cluster, entry.nodeId())) {
             throw Problem.of(
                             Reason.MEMBERSHIP_REFUSED,
-                            "Node %s is still running. Use `nexus leave`, or stop the node first.",
-                            entry.name())
+                            "Node %s is still running. Use `%s`, or stop the node first.",
+                            entry.name(),
+                            Remedy.nexus("leave").operand(entry.name()).text())
                     .exception();
         }
         return changeState(

@@ -104,6 +104,7 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
                 context -> membership.drain(
                         request.getNode(),
                         request.getUndo(),
+                        request.getForce(),
                         Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
                         context),
                 ClusterEndpoint::change);
@@ -116,6 +117,7 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
                 context -> membership.leave(
                         request.getNode(),
                         request.getUndo(),
+                        request.getForce(),
                         Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
                         context),
                 ClusterEndpoint::change);

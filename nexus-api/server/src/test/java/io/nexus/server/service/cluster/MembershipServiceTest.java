@@ -101,7 +101,7 @@ class MembershipServiceTest {
                     first);
 
             assertThat(membership
-                            .leave("nexus-1", false, Idempotency.NONE, LocalCluster.deadline())
+                            .leave("nexus-1", false, false, Idempotency.NONE, LocalCluster.deadline())
                             .join()
                             .state())
                     .isEqualTo(MembershipState.LEAVING);
