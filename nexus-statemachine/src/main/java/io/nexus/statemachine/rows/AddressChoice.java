@@ -1,14 +1,14 @@
 package io.nexus.statemachine.rows;
 
 /**
- * Who has chosen the address of a lease. After lost writes, a pool needs to know whether it chooses addresses for a client without a BNG.
+ * Who has chosen the address of a lease. After lost writes, a pool needs to know whether a client without a BNG allocates in it.
  * A row records this only if its other fields would mislead, which needs feature level 6.
  */
 public enum AddressChoice {
     /** The other fields decide. */
     UNRECORDED,
-    /** An operator, an import or a client such as billing has named the address. */
-    NAMED,
-    /** The pool has chosen the address for a client without a BNG, and a BNG has used it since. */
+    /** An import has named the address. It is not repeated day by day, as the requests of billing are. */
+    IMPORTED,
+    /** A client without a BNG has allocated the address, and a BNG has used it since. */
     PROVISIONED
 }

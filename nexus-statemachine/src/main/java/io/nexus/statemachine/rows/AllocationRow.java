@@ -223,7 +223,7 @@ public record AllocationRow(
             LeaseUsageCodec.write(out, usage);
         }
         if (version == VERSION_WITH_CHOICE) {
-            out.bool(choice == AddressChoice.NAMED).bool(!claims().isNone());
+            out.bool(choice == AddressChoice.IMPORTED).bool(!claims().isNone());
         }
         if (!claims().isNone()) {
             ClaimsCodec.write(out, this);
@@ -295,7 +295,7 @@ public record AllocationRow(
                 usage,
                 version != VERSION_WITH_CHOICE
                         ? AddressChoice.UNRECORDED
-                        : in.bool() ? AddressChoice.NAMED : AddressChoice.PROVISIONED);
+                        : in.bool() ? AddressChoice.IMPORTED : AddressChoice.PROVISIONED);
         boolean hasClaims = version == VERSION_CLAIMS || (version == VERSION_WITH_CHOICE && in.bool());
         row = hasClaims ? row.withClaims(ClaimsCodec.read(in, row)) : row;
         in.end();

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param reports null unless the pool has gained the units after lost writes
  * @param unconfirmed the units that the pool chooses for no request without a BNG until an operator resumes it, ascending
  * @param hasRefused whether the pool has refused such a request, which shows that a client is waiting for the operator
- * @param isProvisioned whether the pool had a lease of its own choice for a client without a BNG when the wait began. That client
+ * @param isProvisioned whether the pool had a lease of a client without a BNG when the wait began. That client
  *     may have got any unconfirmed unit in the lost writes, so the pool chooses them for no BNG either.
  */
 public record AwaitedTablesRow(

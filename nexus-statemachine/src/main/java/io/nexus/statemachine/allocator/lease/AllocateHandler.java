@@ -269,8 +269,8 @@ public final class AllocateHandler {
             row = row.withUsage(
                     row.usage().withImportState(LeaseUsage.ImportState.UNUSED), row.incarnation(), row.seq());
         }
-        if (namesAddress(request)) {
-            row = new LeaseBuilder(row).choice(AddressChoice.NAMED).build();
+        if (isImportLikeBilling(request)) {
+            row = new LeaseBuilder(row).choice(AddressChoice.IMPORTED).build();
         }
         if (makesClaim) {
             row = transaction.claims().synchronize(LeaseClaims.claimed(row, transaction.clockMillis()));
@@ -284,11 +284,9 @@ public final class AllocateHandler {
                 transaction.allocate(pool, selected.unit(), row, advancesCursor).allocation());
     }
 
-    /** True if the lease has to record that its address was named, because it would look like the pool's choice for billing. */
-    private boolean namesAddress(Request request) {
-        return request.requested != null
-                && !isForReports
-                && !suspectSelector.isForLogin()
+    /** True if the lease has to record that it was imported, because it would look like billing's once a BNG has used it. */
+    private boolean isImportLikeBilling(Request request) {
+        return request.isImport
                 && (request.attachment.gateway().isEmpty() || request.lease.type() == AllocType.PERMANENT)
                 && transaction.rules().vouchesAfterLostWrites();
     }

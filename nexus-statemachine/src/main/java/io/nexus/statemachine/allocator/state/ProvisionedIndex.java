@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * The units that a pool has chosen for clients without a BNG, such as billing. After lost writes, such a lease shows that the pool may
- * have chosen further addresses which no BNG will report. Single-threaded.
+ * The units that clients without a BNG have allocated, such as billing. After lost writes, such a lease shows that its client may
+ * have allocated further addresses which no BNG will report. Single-threaded.
  */
 final class ProvisionedIndex {
     private final RoaringBitmap units = new RoaringBitmap();
@@ -24,7 +24,7 @@ final class ProvisionedIndex {
         }
     }
 
-    /** Returns the next row of a lease, which records the pool's choice if a BNG's use of the lease would otherwise hide it. */
+    /** Returns the next row of a lease, which records its origin if a BNG's use of the lease would otherwise hide it. */
     AllocationRow keepingChoice(long unit, AllocationRow before, AllocationRow next) {
         return units.contains((int) unit)
                         && next.choice() == AddressChoice.UNRECORDED
@@ -50,7 +50,7 @@ final class ProvisionedIndex {
         return usage.isNone() ? lease.attachment().gateway().isEmpty() : isPermanent;
     }
 
-    /** The pool chooses no address that is reserved or off limits, so such a lease was named even if its row does not say so. */
+    /** A lease on a reserved or off-limits address does not count, because the pool gives no such address to a newcomer. */
     boolean hasAny(PoolState pool) {
         return RoaringBitmap.andNot(units, pool.reservedUnits()).stream()
                 .anyMatch(unit -> !pool.plan().isOffLimits(Integer.toUnsignedLong(unit)));

@@ -92,7 +92,7 @@ public final class GainedAddresses {
     }
 
     /**
-     * Closes the unconfirmed addresses to the BNGs too if the pool's leases show that it chooses addresses for a client without a BNG.
+     * Closes the unconfirmed addresses to the BNGs too if the pool's leases show that a client without a BNG allocates in it.
      * The row records that, because the client may release those leases while it repeats its lost requests.
      */
     public void noteProvisioning(PoolState pool) {

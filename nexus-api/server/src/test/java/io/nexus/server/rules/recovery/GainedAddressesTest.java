@@ -151,17 +151,32 @@ class GainedAddressesTest extends RadiusHttpTestBase {
         assertThat(line("api1", 99).query("pool_id=p").up().ip()).isEqualTo("10.1.0.2");
     }
 
-    @Test
-    void poolWithNamedAddresses_resumesByItself_evenOnceBngsUseThem() {
+    @ParameterizedTest
+    @CsvSource({"permanent, false", "permanent, true", "session, false", "session, true"})
+    void poolInWhichBillingNamesItsAddresses_waitsForTheOperator(String type, boolean isOnline) {
         repair("p", "learn"); // raises the segment to feature level 6
         repair("p", "complete");
-        allocate("p", ",\"ip\":\"10.1.0.2\",\"alloc_type\":\"permanent\"");
-        allocate("p", ",\"ip\":\"10.1.0.3\",\"alloc_type\":\"permanent\"");
+        allocate("p", ",\"ip\":\"10.1.0.2\",\"alloc_type\":\"" + type + "\"" + (type.equals("session") ? ",\"ttl\":86400" : ""));
+        RadiusLine running = (isOnline ? line("api1", 99).query("pool_id=p") : user("p")).up();
+        repair("p", "learn");
+        pass(4, 60, running);
+
+        assertThat(user("p").access().body()).contains(WAITS, "such as billing");
+        repair("p", "resume");
+        assertThat(fill("p")).isNotEmpty();
+    }
+
+    @Test
+    void poolWhoseNamedAddressesAreOnlyAvailableOnRequest_resumesByItself() {
+        change("\"on_request\":[\"10.1.0.2\"]");
+        repair("p", "learn"); // raises the segment to feature level 6
+        repair("p", "complete");
+        assertThat(allocate("p", ",\"ip\":\"10.1.0.2\",\"alloc_type\":\"permanent\"").status()).isEqualTo(201);
         RadiusLine running = line("api1", 99).query("pool_id=p").up();
         repair("p", "learn");
         pass(4, 60, running);
 
-        assertThat(fill("p")).hasSize(3);
+        assertThat(fill("p")).hasSize(4);
     }
 
     @Test
