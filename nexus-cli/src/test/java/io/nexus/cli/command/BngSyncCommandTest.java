@@ -23,6 +23,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@code nexus bng sync} against a node. Session N has the address 10.0.0.N. */
 final class BngSyncCommandTest {
@@ -76,7 +78,7 @@ final class BngSyncCommandTest {
     }
 
     /** Repeats a comparison, because a leader raises a segment to the cluster's feature level only after its first pool exists. */
-    private static void atLevel5(ThrowingRunnable comparison) {
+    private static void onceFinalized(ThrowingRunnable comparison) {
         await().atMost(Duration.ofMinutes(1)).untilAsserted(comparison);
     }
 
@@ -87,7 +89,7 @@ final class BngSyncCommandTest {
         connect(3, false);
         assertThat(nexus.ok("pool show homes")).containsPattern("reuse +Accounting decides.*\\Rbecause .* BNG bng-1;");
 
-        atLevel5(() -> sync(ExitCode.OK, COMPLETE + " --every 5m", "echo", "10.0.0.2\n10.0.0.3"));
+        onceFinalized(() -> sync(ExitCode.OK, COMPLETE + " --every 5m", "echo", "10.0.0.2\n10.0.0.3"));
         nexus.ok("release user3 --pool homes");
 
         assertThat(nexus.ok("pool show homes"))
@@ -212,7 +214,7 @@ final class BngSyncCommandTest {
         }
         String newcomers = " 10.0.0.20 10.0.0.21 10.0.0.22 10.0.0.23 10.0.0.24 10.0.0.25";
 
-        atLevel5(() -> assertThat(sync(ExitCode.REFUSED, "bng-1 --complete", "echo", newcomers))
+        onceFinalized(() -> assertThat(sync(ExitCode.REFUSED, "bng-1 --complete", "echo", newcomers))
                 .contains("4 sessions short"));
         assertThat(sync(ExitCode.OK, COMPLETE, "echo", "10.0.0.2 10.0.0.3 10.0.0.4 10.0.0.5" + newcomers))
                 .contains("10 agreed, 6 only_nexus");
@@ -291,13 +293,32 @@ final class BngSyncCommandTest {
     void rowCutAtTheMargin_keepsTheAddressThatAFalseStopHasEnded() throws Exception {
         connect(98, false);
         report("Start", "ann", "10.0.0.100", "");
-        atLevel5(() -> sync(ExitCode.OK, COMPLETE + " --every 5m", "echo", "user98 10.0.0.98\nann    10.0.0.100"));
+        onceFinalized(() -> sync(ExitCode.OK, COMPLETE + " --every 5m", "echo", "user98 10.0.0.98\nann    10.0.0.100"));
         nexus.ok("release ann --pool homes");
         sync(ExitCode.OK, COMPLETE + " --every 5m", "echo", "user98 10.0.0.98");
 
         sync(ExitCode.OK, COMPLETE + " --every 5m", "echo", "user98 10.0.0.98\nanne   10.0.0.10");
 
         assertThat(nexus.ok("explain 10.0.0.100")).contains("in the session listing of bng-1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"user98,10.0.0.98\nann,", "ANN@isp.example,0.0.0.0\nuser98,10.0.0.98"})
+    void rowWithoutAnAddress_keepsTheAddressThatAFalseStopHasEnded(String rows) throws Exception {
+        connect(98, false);
+        report("Start", "ann", "10.0.0.100", "");
+        String regular = COMPLETE + " --every 5m";
+        String heading = "username,ip\n";
+        onceFinalized(() -> sync(ExitCode.OK, regular, "echo", heading + "user98,10.0.0.98\nann,10.0.0.100"));
+        nexus.ok("release ann --pool homes");
+        sync(ExitCode.OK, regular, "echo", heading + "user98,10.0.0.98");
+
+        onceFinalized(() ->
+                assertThat(sync(ExitCode.OK, regular, "echo", heading + rows)).contains("doubtful"));
+        for (int table = 0; table < 2; table++) {
+            assertThat(sync(ExitCode.OK, regular, "echo", heading + rows)).contains("1 agreed, 1 doubtful.");
+            assertThat(nexus.ok("explain 10.0.0.100")).contains("in the session listing of bng-1");
+        }
     }
 
     @Test
@@ -307,7 +328,7 @@ final class BngSyncCommandTest {
         }
         String rows = "no such command here\nuser2  10.0.0.2\nuser3  10.0.0.3\nuser4  10.0.0.4";
 
-        atLevel5(
+        onceFinalized(
                 () -> assertThat(sync(ExitCode.REFUSED, COMPLETE, "echo", rows)).contains("'no such command here'"));
 
         nexus.ok("lookup user5");
@@ -362,7 +383,7 @@ final class BngSyncCommandTest {
                         "username,ip\neve,10.0.0.2\nuser2,10.0.0.2\nuser3,10.0.0.3"))
                 .containsPattern("10.0.0.2 +homes +conflict +eve, user2 +user2");
         report("Start", "intruder", "10.0.0.3", "");
-        atLevel5(() -> assertThat(sync(ExitCode.VIOLATED, "bng-1", "echo", "10.0.0.2 10.0.0.3"))
+        onceFinalized(() -> assertThat(sync(ExitCode.VIOLATED, "bng-1", "echo", "10.0.0.2 10.0.0.3"))
                 .containsPattern("10.0.0.3 +homes +conflict"));
     }
 

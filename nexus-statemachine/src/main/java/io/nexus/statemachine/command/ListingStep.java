@@ -15,7 +15,7 @@ import java.util.List;
  * @param bng the identity that a mark stores
  * @param token the result of BEGIN, which ignores this field
  * @param ageMillis how long before the token the BNG may have begun the listing
- * @param fromUnit where SCAN continues
+ * @param fromUnit where a scan continues
  * @param periodMillis how often the BNG sends a table. Unless it is 0, the step opts the BNG in, which needs feature level 5
  */
 public record ListingStep(
@@ -54,7 +54,7 @@ public record ListingStep(
 
     @Override
     public int requiredFeatureLevel() {
-        if (action == Action.END_MARKS) {
+        if (action == Action.END_MARKS || action == Action.SCAN_WAITING) {
             return FeatureLevel.LEVEL_6;
         }
         return periodMillis != 0 || action.compareTo(Action.COUNT_TABLE) >= 0
@@ -88,7 +88,17 @@ public record ListingStep(
          * END_MISSING for a label that may also mean another router. It removes marks, but ends no session. A node
          * chooses it, so the API does not offer it. Needs feature level 6.
          */
-        END_MARKS
+        END_MARKS,
+        /** Returns the next addresses that wait for tables, each with the only subscriber who may be using it. Needs feature level 6. */
+        SCAN_WAITING;
+
+        public boolean isReadOnly() {
+            return this == BEGIN || this == SCAN || this == COMPARE || this == SCAN_WAITING;
+        }
+
+        public boolean needsCompleteListing() {
+            return !isReadOnly() && this != PROTECT;
+        }
     }
 
     /** An address, with the listing's user name or an empty one. */

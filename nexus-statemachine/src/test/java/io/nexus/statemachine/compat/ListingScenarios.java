@@ -212,6 +212,7 @@ final class ListingScenarios {
         s.pause(400, 130);
         listing.begin();
         listing.apply(Action.END_MARKS);
+        listing.apply(Action.SCAN_WAITING);
     }
 
     /** A BNG without a session in the pool is opted in there, and keeps its tables when it begins to use the pool. */

@@ -229,7 +229,7 @@ final class DamagedRows {
             }
         }
         named.forEach((index, ips) -> {
-            List<Prefix> shown = SessionListing.addressesIn(cleaned.get(index));
+            List<Prefix> shown = addressesOf(index);
             for (String ip : ips) {
                 if (shown.stream().anyMatch(address -> ip.startsWith(address.address()))) {
                     cut.add(ip);
@@ -253,6 +253,20 @@ final class DamagedRows {
         open.keySet().forEach(text -> cut.addAll(beginningWith(text, missing)));
         unshown.removeAll(cut);
         return new Meanings(cut, unshown, open.values(), unexpected);
+    }
+
+    /** Returns those of the addresses whose holder has a row without any address. */
+    Set<String> unshown(Map<String, String> holders) {
+        Set<String> unshown = new HashSet<>();
+        namedAddresses(holders)
+                .forEach((index, ips) -> unshown.addAll(addressesOf(index).isEmpty() ? ips : List.of()));
+        return unshown;
+    }
+
+    private List<Prefix> addressesOf(int index) {
+        return SessionListing.addressesIn(cleaned.get(index)).stream()
+                .filter(SessionListing::isSpecified)
+                .toList();
     }
 
     private static Set<String> beginningWith(String text, NavigableMap<String, String> addresses) {

@@ -51,6 +51,7 @@ final class ListingComparison {
     private final Set<RadiusAttribute> kinds = EnumSet.noneOf(RadiusAttribute.class);
     private final Set<Use> uses = new HashSet<>();
     private final Set<Session> listedSessions = new HashSet<>();
+    private final Map<RadiusAttribute, Set<String>> listedHolders = new EnumMap<>(RadiusAttribute.class);
     private final List<String> doubtsOfText = new ArrayList<>();
 
     /** The selected pools in which the BNG has addresses according to Nexus, but none according to the listing. */
@@ -126,15 +127,16 @@ final class ListingComparison {
                         || (row.result() == Result.UNUSED && !row.finding().getReported()))
                 .filter(row -> !is(row.finding(), Verdict.OVERDUE))
                 .count()));
+        if (listing.mayHaveRowWithoutAddress()) {
+            keepWaitingAddresses(listing.damagedRows());
+        }
         keepPossibleAddresses(listing.damagedRows(), meanings.open(), finding -> !is(finding, Verdict.CONFLICT));
         keepPossibleAddresses(listing.damagedRows(), meanings.unexpected(), ListingFinding::getWaiting);
     }
 
-    /** A holder's name says nothing about a missing address if the listing has another address of that holder and kind. */
     private DamagedRows.Meanings interpretDamagedRows(
             SessionListing listing, Map<PoolListing, List<ListingFinding>> missing) {
         Set<String> agreed = new HashSet<>();
-        Map<RadiusAttribute, Set<String>> listedHolders = new EnumMap<>(RadiusAttribute.class);
         rows.forEach((pool, ofPool) -> ofPool.stream()
                 .filter(row -> row.result() == Result.AGREED || row.result() == Result.REPLACED)
                 .forEach(row -> {
@@ -143,13 +145,38 @@ final class ListingComparison {
                             .computeIfAbsent(pool.kind(), kind -> new HashSet<>())
                             .add(row.finding().getSubscriberId());
                 }));
+        return listing.damagedRows().interpret(holders(missing), agreed::contains);
+    }
+
+    /** Returns the holder of each address. The name is empty if the listing has another address of that holder and kind, because it is then no clue. */
+    private NavigableMap<String, String> holders(Map<PoolListing, List<ListingFinding>> addresses) {
         NavigableMap<String, String> holders = new TreeMap<>();
-        missing.forEach((pool, findings) -> findings.forEach(finding -> holders.put(
+        addresses.forEach((pool, findings) -> findings.forEach(finding -> holders.put(
                 finding.getIp(),
                 listedHolders.getOrDefault(pool.kind(), Set.of()).contains(finding.getSubscriberId())
                         ? ""
                         : finding.getSubscriberId())));
-        return listing.damagedRows().interpret(holders, agreed::contains);
+        return holders;
+    }
+
+    /** Adds the waiting addresses whose subscriber has a row without an address, because the Stop of that session may have been false. */
+    private void keepWaitingAddresses(DamagedRows damaged) {
+        Map<PoolListing, List<ListingFinding>> waiting = new HashMap<>();
+        rows.keySet().stream()
+                .filter(pool -> pool.isOptedIn && shows(pool.kind()))
+                .forEach(pool -> waiting.put(pool, pool.scanWaiting()));
+        Set<String> unshown = damaged.unshown(holders(waiting));
+        rows.forEach((pool, ofPool) -> {
+            Map<String, ListingFinding> kept = new LinkedHashMap<>();
+            waiting.getOrDefault(pool, List.of()).stream()
+                    .filter(finding -> unshown.contains(finding.getIp()))
+                    .forEach(finding -> kept.put(finding.getIp(), finding));
+            listed.getOrDefault(pool, List.of()).forEach(entry -> kept.remove(entry.getIp()));
+            ofPool.removeIf(row -> kept.containsKey(row.finding().getIp()));
+            kept.values()
+                    .forEach(finding -> ofPool.add(new ListingRow(
+                            pool.pool.id(), Result.DOUBTFUL, finding.getSubscriberId(), finding, false)));
+        });
     }
 
     /**

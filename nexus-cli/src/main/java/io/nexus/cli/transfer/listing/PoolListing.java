@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /** Sends the steps of one listing to one pool, in pages. Every method blocks. */
 class PoolListing {
@@ -45,18 +46,25 @@ class PoolListing {
     /** Returns the addresses that the BNG may use according to Nexus. Only the first call asks the pool. */
     Collection<ListingFinding> scan() {
         if (!hasScanned) {
-            scanPages();
+            scanPages(Action.SCAN, finding -> scanned.put(finding.getIp(), finding));
             hasScanned = true;
         }
         return scanned.values();
     }
 
-    private void scanPages() {
+    /** Returns the addresses without a lease that wait for tables, each with the subscriber who had it. */
+    List<ListingFinding> scanWaiting() {
+        List<ListingFinding> waiting = new ArrayList<>();
+        scanPages(Action.SCAN_WAITING, waiting::add);
+        return waiting;
+    }
+
+    private void scanPages(Action action, Consumer<ListingFinding> found) {
         int cursor = 0;
         do {
-            ListingResponse page = call(Action.SCAN, base.toBuilder().setCursor(cursor));
-            page.getFindingsList().forEach(finding -> scanned.put(finding.getIp(), finding));
-            isOptedIn = page.getOptedIn();
+            ListingResponse page = call(action, base.toBuilder().setCursor(cursor));
+            page.getFindingsList().forEach(found);
+            isOptedIn |= page.getOptedIn();
             cursor = page.getNextCursor();
         } while (cursor != 0);
     }
@@ -113,6 +121,6 @@ class PoolListing {
 
     private ListingResponse call(Action action, ListingRequest.Builder request) {
         request.setStep(action.name());
-        return action.compareTo(Action.PROTECT) < 0 ? client.compare(request) : client.apply(request);
+        return action.isReadOnly() ? client.compare(request) : client.apply(request);
     }
 }

@@ -33,6 +33,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -68,6 +69,7 @@ public final class SessionListing {
     private final DamagedRows damagedRows;
     private final ListingText text;
     private final TableOutline outline;
+    private final boolean[] hasAddress;
 
     /** The index of the last line that has an address, or -1. */
     private int lastRow = -1;
@@ -87,10 +89,12 @@ public final class SessionListing {
         int[] ipv4 = new int[lines.size()];
         int[] ipv6 = new int[lines.size()];
         boolean[] isRow = new boolean[lines.size()];
+        hasAddress = new boolean[lines.size()];
         new AddressScanner((address, length, line) -> {
                     lengths.merge(address, length, Math::min);
                     lastRow = (int) line - 1;
                     isRow[lastRow] = true;
+                    hasAddress[lastRow] |= isSpecified(address);
                     int[] counts = address.family() == Family.IPV4 ? ipv4 : ipv6;
                     counts[lastRow]++;
                 })
@@ -104,6 +108,11 @@ public final class SessionListing {
         } catch (InvalidFileException e) {
             names.clear(); // the text has no known format
         }
+    }
+
+    /** Some BNGs print 0.0.0.0 where they know no address. */
+    static boolean isSpecified(Prefix address) {
+        return (address.hi() | address.lo()) != 0;
     }
 
     static List<Prefix> addressesIn(String text) {
@@ -208,6 +217,12 @@ public final class SessionListing {
                                 .firstEntry()
                         != null
                 || damagedRows.mayBelongTo(pool);
+    }
+
+    boolean mayHaveRowWithoutAddress() {
+        return IntStream.range(0, hasAddress.length)
+                .anyMatch(index ->
+                        !hasAddress[index] && TableOutline.mayBeRow(text.lines().get(index)));
     }
 
     DamagedRows damagedRows() {

@@ -164,6 +164,14 @@ final class TableOutline {
                         && lastRow.endsWith(line.substring(line.lastIndexOf(' ')));
     }
 
+    /** Returns whether a line is anything but a heading, a rule, a prompt or a total. */
+    static boolean mayBeRow(String line) {
+        return line.chars().anyMatch(Character::isLetterOrDigit)
+                && !HEADING.matcher(line).find()
+                && !TOTAL.matcher(line).lookingAt()
+                && !isPrompt(line.stripLeading());
+    }
+
     private static boolean isPrompt(String line) {
         for (int i = 1; i < line.length() && line.charAt(i) != ' '; i++) {
             if (line.charAt(i) == '=') {

@@ -94,6 +94,11 @@ final class UnaddressedSessionsTest {
             }
 
             @Override
+            List<ListingFinding> scanWaiting() {
+                return List.of();
+            }
+
+            @Override
             List<ListingFinding> send(Action action, List<ListingEntry> entries) {
                 return entries.stream()
                         .map(entry -> ListingFinding.newBuilder()

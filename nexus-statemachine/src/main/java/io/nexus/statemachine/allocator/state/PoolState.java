@@ -194,7 +194,7 @@ public final class PoolState {
         return provisioned;
     }
 
-    /** True if the pool has a lease whose address it has chosen for a client without a BNG. */
+    /** True if the pool has a lease that a client without a BNG has allocated among its dynamic addresses. */
     public boolean hasProvisionedLease() {
         return provisioned.hasAny(this);
     }

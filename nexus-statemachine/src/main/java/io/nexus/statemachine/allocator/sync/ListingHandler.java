@@ -19,7 +19,10 @@ import io.nexus.statemachine.model.TableToken;
 import io.nexus.statemachine.rows.LearningRow;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.PeekableIntIterator;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -42,8 +45,7 @@ record ListingHandler(SyncHandler.Context context, LearningHandler learning, Poo
         if (!isValid(token, current)) {
             return invalidToken();
         }
-        boolean needsCompleteListing = step.action().compareTo(Action.STOP_AWAITING) >= 0;
-        if (needsCompleteListing
+        if (step.action().needsCompleteListing()
                 && token.atMillis() - step.ageMillis() <= pool.lostWrites().endedMillis()) {
             return Rejections.invalid(
                     "token",
@@ -59,6 +61,9 @@ record ListingHandler(SyncHandler.Context context, LearningHandler learning, Poo
         switch (step.action()) {
             case SCAN -> {
                 return scan();
+            }
+            case SCAN_WAITING -> {
+                return page(pool.waits().units(), this::waiting);
             }
             case STOP_AWAITING -> learning.onListing(pool, bng -> ListingMark.isCalled(bng, step.label()));
             case COUNT_TABLE -> tables.count(pool, step.label(), begunMillis);
@@ -139,13 +144,28 @@ record ListingHandler(SyncHandler.Context context, LearningHandler learning, Poo
         pool.bngs().all().stream()
                 .filter(bng -> ListingMark.isCalled(bng, step.label()))
                 .forEach(bng -> units.or(pool.bngs().unitsOf(bng)));
+        return page(units, unit -> {
+            ListedAddress address = address(unit);
+            return address.mayBeUsedByBng() ? address.finding(address.judgeScanned()) : null;
+        });
+    }
+
+    /** A wait does not record the BNG of the lease that has ended, so every BNG gets all of them. This reads no stored row. */
+    private @Nullable Finding waiting(long unit) {
+        String subscriber = Objects.requireNonNull(pool.waits().get(unit)).subscriber();
+        return pool.isAllocated(unit) || subscriber.isEmpty()
+                ? null
+                : new Finding(pool.plan().prefix(unit), Verdict.ONLY_BNG_WAITING, subscriber, "", "", 0, false, "");
+    }
+
+    private Outcome page(RoaringBitmap units, LongFunction<@Nullable Finding> judge) {
         PeekableIntIterator each = units.getIntIterator();
         each.advanceIfNeeded((int) step.fromUnit());
         List<Finding> findings = new ArrayList<>();
         for (int read = 0; read < SCANNED_MAX && each.hasNext(); read++) {
-            ListedAddress address = address(Integer.toUnsignedLong(each.next()));
-            if (address.mayBeUsedByBng()) {
-                findings.add(address.finding(address.judgeScanned()));
+            Finding finding = judge.apply(Integer.toUnsignedLong(each.next()));
+            if (finding != null) {
+                findings.add(finding);
             }
         }
         return new Outcome.Compared(step.token(), findings, each.hasNext() ? Integer.toUnsignedLong(each.next()) : 0);

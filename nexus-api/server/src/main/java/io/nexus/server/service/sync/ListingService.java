@@ -16,6 +16,7 @@ import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.SegmentListingStep;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.PoolEntry;
@@ -54,7 +55,11 @@ public final class ListingService {
                                     (survey, sender) -> survey.toBuilder()
                                             .setNamesakeLeases(sender.namesakeLeases())
                                             .build())
-                    : serve(request, label, EnumSet.range(Action.BEGIN, Action.COMPARE), context);
+                    : serve(
+                            request,
+                            label,
+                            EnumSet.of(Action.BEGIN, Action.SCAN, Action.COMPARE, Action.SCAN_WAITING),
+                            context);
         });
     }
 
@@ -103,6 +108,9 @@ public final class ListingService {
                 .findFirst()
                 .orElseThrow(() -> Problem.field("step", "The step must be one of %s.", allowed)
                         .exception());
+        if (action == Action.SCAN_WAITING && router.featureLevel() < FeatureLevel.LEVEL_6) {
+            return CompletableFuture.completedFuture(ListingResponse.getDefaultInstance());
+        }
         return context.resolvePool("pool_id", RequestValidator.pool("pool_id", request.getPoolId()))
                 .thenCompose(pool -> {
                     // An opt-out also removes the failure of a BNG that was never opted in, and must report that as a
@@ -133,7 +141,7 @@ public final class ListingService {
 
     /** One BNG's listing must not end the sessions of another with the same name. The steps that store no identity and judge no listed address skip the search. */
     private CompletableFuture<ListingSender> identify(String label, Action action, CallContext context) {
-        if (action == Action.BEGIN || action == Action.SCAN || action == Action.OPT_OUT) {
+        if (action == Action.OPT_OUT || (action.isReadOnly() && action != Action.COMPARE)) {
             return CompletableFuture.completedFuture(ListingSender.named(label));
         }
         return bngs.called(label, context)

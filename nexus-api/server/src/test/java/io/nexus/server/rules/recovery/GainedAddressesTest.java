@@ -156,7 +156,10 @@ class GainedAddressesTest extends RadiusHttpTestBase {
     void poolInWhichBillingNamesItsAddresses_waitsForTheOperator(String type, boolean isOnline) {
         repair("p", "learn"); // raises the segment to feature level 6
         repair("p", "complete");
-        allocate("p", ",\"ip\":\"10.1.0.2\",\"alloc_type\":\"" + type + "\"" + (type.equals("session") ? ",\"ttl\":86400" : ""));
+        allocate(
+                "p",
+                ",\"ip\":\"10.1.0.2\",\"alloc_type\":\"" + type + "\""
+                        + (type.equals("session") ? ",\"ttl\":86400" : ""));
         RadiusLine running = (isOnline ? line("api1", 99).query("pool_id=p") : user("p")).up();
         repair("p", "learn");
         pass(4, 60, running);
@@ -171,7 +174,9 @@ class GainedAddressesTest extends RadiusHttpTestBase {
         change("\"on_request\":[\"10.1.0.2\"]");
         repair("p", "learn"); // raises the segment to feature level 6
         repair("p", "complete");
-        assertThat(allocate("p", ",\"ip\":\"10.1.0.2\",\"alloc_type\":\"permanent\"").status()).isEqualTo(201);
+        assertThat(allocate("p", ",\"ip\":\"10.1.0.2\",\"alloc_type\":\"permanent\"")
+                        .status())
+                .isEqualTo(201);
         RadiusLine running = line("api1", 99).query("pool_id=p").up();
         repair("p", "learn");
         pass(4, 60, running);
