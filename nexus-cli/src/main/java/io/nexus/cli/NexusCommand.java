@@ -10,6 +10,7 @@ import io.nexus.cli.command.option.ConnectionOptions;
 import io.nexus.cli.command.option.IgnoredOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.common.FileErrors;
 import io.nexus.cli.common.StandardOutput;
 import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.common.Version;
@@ -18,7 +19,9 @@ import io.nexus.cli.output.Colors;
 import io.nexus.cluster.common.ApiKeys;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
@@ -175,8 +178,19 @@ public final class NexusCommand {
             err.flush();
             return commandError.code().code();
         }
-        printError(command, failure.toString());
-        failure.printStackTrace(err);
+        if (failure instanceof IOException io) {
+            printError(command, FileErrors.describe(io));
+        } else if (failure instanceof UncheckedIOException unchecked && unchecked.getCause() != null) {
+            String context = String.valueOf(unchecked.getMessage());
+            printError(
+                    command,
+                    context.contains(unchecked.getCause().toString())
+                            ? context
+                            : context + ": " + FileErrors.describe(unchecked.getCause()));
+        } else {
+            printError(command, failure.toString());
+            failure.printStackTrace(err);
+        }
         err.flush();
         return ExitCode.FAILED.code();
     }

@@ -33,6 +33,8 @@ final class FailedOutputIntegrationTest {
             }
             assertThat(run("pool list" + server, Redirect.to(new File("/dev/full"))))
                     .isEqualTo(new Result(1, "error: Cannot write to standard output. The disk may be full.\n"));
+            assertThat(run("export --format config --to /dev/full" + server, Redirect.PIPE))
+                    .isEqualTo(new Result(1, "error: Cannot write /dev/full: the disk may be full.\n"));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.nexus.cli.transfer;
 
+import io.nexus.cli.common.FileErrors;
 import io.nexus.statemachine.files.PrivateFiles;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -24,10 +25,18 @@ public final class AtomicFile {
      * @param content writes the content; if it throws, the old file stays in place
      */
     public static void write(Path path, Consumer<PrintWriter> content) throws IOException {
-        if (PrivateFiles.isStream(path)) {
-            append(path, content);
-            return;
+        try {
+            if (PrivateFiles.isStream(path)) {
+                append(path, content);
+            } else {
+                replace(path, content);
+            }
+        } catch (IOException e) {
+            throw FileErrors.cannotWrite(path, e);
         }
+    }
+
+    private static void replace(Path path, Consumer<PrintWriter> content) throws IOException {
         Path temporary = path.resolveSibling(path.getFileName() + ".part");
         Files.deleteIfExists(temporary); // Another user may have a leftover file open.
         try {
@@ -43,7 +52,7 @@ public final class AtomicFile {
                 PrivateFiles.newOutputStream(path, StandardOpenOption.APPEND), StandardCharsets.UTF_8.newEncoder())))) {
             content.accept(out);
             if (out.checkError()) {
-                throw new IOException("Cannot write " + path + ". The disk may be full.");
+                throw new IOException("the disk may be full.");
             }
         } catch (UncheckedIOException e) {
             throw e.getCause();

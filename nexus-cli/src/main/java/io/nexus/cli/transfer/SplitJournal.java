@@ -6,6 +6,7 @@ import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.Group;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.Reservation;
+import io.nexus.cli.common.FileErrors;
 import io.nexus.statemachine.files.PrivateFiles;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -57,6 +58,8 @@ record SplitJournal(Path file) {
             out.writeBoolean(false);
             out.flush();
             channel.force(true);
+        } catch (IOException e) {
+            throw FileErrors.cannotWrite(file, e);
         }
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
         syncDirectory();

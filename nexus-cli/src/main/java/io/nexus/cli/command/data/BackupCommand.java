@@ -18,6 +18,7 @@ import io.nexus.cli.command.option.NodeChannel;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.common.FileErrors;
 import io.nexus.cli.output.ProgressBar;
 import io.nexus.cli.output.Table;
 import io.nexus.cli.output.Terminal;
@@ -151,11 +152,15 @@ public final class BackupCommand implements Callable<Integer> {
         LazyProgressBar bar = new LazyProgressBar(server, "backup");
         AgeLimit maxAge = anyAge ? AgeLimit.NONE : new AgeLimit(Duration.ofSeconds(maxAgeSeconds));
         BackupSeries.Writer writer = target -> new BackupRun(node, target, base, maxAge, bar).run();
-        if (keep != null) {
-            return new BackupSeries(named, keep).add(Instant.now(), writer);
+        try {
+            if (keep != null) {
+                return new BackupSeries(named, keep).add(Instant.now(), writer);
+            }
+            writer.write(named);
+            return named;
+        } catch (IOException e) {
+            throw FileErrors.cannotWrite(named, e);
         }
-        writer.write(named);
-        return named;
     }
 
     /** Tells the cluster of the backup. A failure is only a warning, because the backup itself needs no quorum. */

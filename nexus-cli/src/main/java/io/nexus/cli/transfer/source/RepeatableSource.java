@@ -1,5 +1,6 @@
 package io.nexus.cli.transfer.source;
 
+import io.nexus.cli.common.FileErrors;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,13 +19,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RepeatableSource implements Closeable {
     private final InputStream in;
+    private final Path file;
     private final FileChannel copy;
     private long copied;
     private boolean isAtEnd;
 
     public RepeatableSource(InputStream in) throws IOException {
         this.in = in;
-        Path file = Files.createTempFile("nexus-import", null);
+        this.file = Files.createTempFile("nexus-import", null);
         this.copy = FileChannel.open(
                 file, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
     }
@@ -64,8 +66,12 @@ public final class RepeatableSource implements Closeable {
             int count = isAtEnd ? -1 : in.read(bytes, offset, length);
             isAtEnd = count < 0;
             ByteBuffer fresh = ByteBuffer.wrap(bytes, offset, Math.max(0, count));
-            while (fresh.hasRemaining()) {
-                copied += copy.write(fresh, copied);
+            try {
+                while (fresh.hasRemaining()) {
+                    copied += copy.write(fresh, copied);
+                }
+            } catch (IOException e) {
+                throw FileErrors.cannotWrite(file, e);
             }
             return count;
         }
