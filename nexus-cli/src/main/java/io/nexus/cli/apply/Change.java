@@ -15,16 +15,29 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The creation or update of one object.
+ * The creation, update or removal of one object.
  *
- * @param write sends the change, and returns the object as the cluster has stored it
+ * @param write sends the change, and returns the object as the cluster has stored it, or any response for a removal
  */
 record Change(
         Subject subject,
-        boolean creates,
+        Action action,
         List<Difference> differences,
         Definition source,
         Function<NexusClient, CompletableFuture<? extends Message>> write) {
+
+    /** What a change does. Only reservations are removed. */
+    enum Action {
+        REMOVE("-"),
+        CREATE("+"),
+        UPDATE("~");
+
+        final String mark;
+
+        Action(String mark) {
+            this.mark = mark;
+        }
+    }
 
     /** Names an object. The id of a reservation is its address, and only a reservation has a pool id. */
     record Subject(ObjectKind kind, String id, String poolId) {

@@ -31,6 +31,7 @@ public final class ConfigFiles {
 
     private final List<String> errors = new ArrayList<>();
     private final Map<ObjectKind, List<Definition>> definitions = new EnumMap<>(ObjectKind.class);
+    private final Set<Definition> poolsBesideReservations = new HashSet<>();
     private long totalCharacters;
 
     private ConfigFiles() {}
@@ -111,6 +112,8 @@ public final class ConfigFiles {
     private void readSections(YamlDocument yaml, Node root) {
         Map<String, ObjectKind> sections = new LinkedHashMap<>();
         Arrays.stream(ObjectKind.values()).forEach(kind -> sections.put(kind.section, kind));
+        int earlierPools = of(ObjectKind.POOL).size();
+        boolean hasReservations = false;
         for (NodeTuple section : yaml.entries(root, "", "the sections " + String.join(", ", sections.keySet()))) {
             String name = YamlDocument.scalar(section.getKeyNode());
             ObjectKind kind = sections.get(name);
@@ -118,6 +121,7 @@ public final class ConfigFiles {
                 yaml.reportUnknown(section.getKeyNode(), "section", name, sections.keySet());
                 continue;
             }
+            hasReservations |= kind == ObjectKind.RESERVATION;
             List<Definition> ofKind = definitions.computeIfAbsent(kind, absent -> new ArrayList<>());
             Node value = section.getValueNode();
             if (value instanceof SequenceNode list) {
@@ -132,6 +136,15 @@ public final class ConfigFiles {
                         "expected a list whose entries begin with \"- \", got " + YamlDocument.describe(value));
             }
         }
+        if (hasReservations) {
+            List<Definition> pools = of(ObjectKind.POOL);
+            poolsBesideReservations.addAll(pools.subList(earlierPools, pools.size()));
+        }
+    }
+
+    /** Returns whether the YAML document that defines the pool has the section {@code reservations}, even an empty one. */
+    boolean isBesideReservations(Definition pool) {
+        return poolsBesideReservations.contains(pool);
     }
 
     List<Definition> of(ObjectKind kind) {

@@ -16,6 +16,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The objects of the files, each valid by itself and spelled as the cluster would store it. The maps are in the files' order. */
@@ -88,7 +90,15 @@ public final class DesiredConfig {
                                 && running.pool(id).settled().addresses().equals(spec.addresses()))
                 .forEach((id, pool) -> {
                     requireOtherId(running.groups.containsKey(id), "pool group", pool.source);
-                    report(trial.addPool(pool.value), pool.source);
+                    report(
+                            trial.addPool(pool.value),
+                            pool.source,
+                            () -> renameAdvice(
+                                    id,
+                                    pools,
+                                    running.pools,
+                                    old -> old.owned().space().equals(pool.value.space())
+                                            && old.owned().addresses().overlaps(pool.value.addresses())));
                 });
         files.requireNoErrors();
         running.groups.forEach((id, group) -> {
@@ -98,7 +108,14 @@ public final class DesiredConfig {
         });
         groups.forEach((id, group) -> {
             if (requireOtherId(running.pools.containsKey(id), "pool", group.source)) {
-                report(trial.addGroup(id, group.value), group.source);
+                report(
+                        trial.addGroup(id, group.value),
+                        group.source,
+                        () -> renameAdvice(
+                                id,
+                                groups,
+                                running.groups,
+                                old -> old.getPoolsList().equals(group.value)));
             }
         });
         files.requireNoErrors();
@@ -111,8 +128,15 @@ public final class DesiredConfig {
                         isps,
                         (id, spec) -> running.isps.containsKey(id)
                                 && running.isps.get(id).getRealm().equals(spec.realm()))
-                .values()
-                .forEach(isp -> report(trial.addIsp(isp.value), isp.source));
+                .forEach((id, isp) -> report(
+                        trial.addIsp(isp.value),
+                        isp.source,
+                        () -> renameAdvice(
+                                id,
+                                isps,
+                                running.isps,
+                                old -> !old.getRealm().isEmpty()
+                                        && old.getRealm().equals(isp.value.realm()))));
         files.requireNoErrors();
     }
 
@@ -132,9 +156,22 @@ public final class DesiredConfig {
         return !isTaken;
     }
 
-    private static void report(@Nullable Rejected rejection, Definition source) {
+    private static void report(@Nullable Rejected rejection, Definition source, Supplier<String> advice) {
         if (rejection != null) {
-            source.error(rejection.field(), rejection.detail());
+            source.error(rejection.field(), rejection.detail() + advice.get());
         }
+    }
+
+    /** A new object that collides with one that the files lack has probably been renamed. Otherwise this returns an empty text. */
+    private static <T> String renameAdvice(
+            String id, Map<String, ?> defined, Map<String, T> existing, Predicate<T> collides) {
+        return existing.entrySet().stream()
+                .filter(old -> !existing.containsKey(id)
+                        && !defined.containsKey(old.getKey())
+                        && collides.test(old.getValue()))
+                .findFirst()
+                .map(old -> " If you meant to rename " + old.getKey()
+                        + ", keep its id in the file, because an id cannot change.")
+                .orElse("");
     }
 }

@@ -5,6 +5,7 @@ import io.nexus.api.v1.Isp;
 import io.nexus.api.v1.PutIspRequest;
 import io.nexus.api.v1.PutIspResponse;
 import io.nexus.api.v1.UpdateGroupRequest;
+import io.nexus.cli.apply.Change.Action;
 import io.nexus.cli.apply.Change.Difference;
 import io.nexus.cli.apply.Change.Subject;
 import io.nexus.cli.apply.DesiredConfig.Defined;
@@ -46,7 +47,7 @@ final class GroupAndIspPlanner {
                 current == null ? Map.of() : Map.of("pools", current.getPoolsList()), Map.of("pools", pools));
         plan.add(new Change(
                 subject,
-                current == null,
+                current == null ? Action.CREATE : Action.UPDATE,
                 differences,
                 source,
                 client -> (current == null
@@ -94,7 +95,7 @@ final class GroupAndIspPlanner {
                 .build();
         plan.add(new Change(
                 subject,
-                current == null,
+                current == null ? Action.CREATE : Action.UPDATE,
                 differences,
                 source,
                 client -> client.catalogue().putIsp(request).thenApply(PutIspResponse::getIsp)));

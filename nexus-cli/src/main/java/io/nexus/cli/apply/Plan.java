@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.NexusClientException;
 import io.nexus.api.client.ReadAt;
+import io.nexus.cli.apply.Change.Action;
 import io.nexus.cli.apply.Change.Difference;
 import io.nexus.cli.apply.Change.Subject;
 import io.nexus.cli.common.CommandException;
@@ -15,8 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,26 +28,40 @@ public final class Plan {
     /** A change that needs care, with the commands that make it. One of these keeps the whole plan from being applied. */
     record Obstacle(Subject subject, String position, String reason, List<String> commands) {}
 
+    /**
+     * The options of a run.
+     *
+     * @param prunes true to remove the reservations that the files manage and lack
+     * @param acceptsRisk true to add pools and addresses even though a restore may have lost their leases, and to remove most
+     *     reservations of a pool
+     */
+    public record Options(boolean prunes, boolean acceptsRisk) {}
+
+    final Options options;
     final List<Change> changes = new ArrayList<>();
     final List<Obstacle> obstacles = new ArrayList<>();
     final List<Subject> notInFile = new ArrayList<>();
+    /** The reservations that count as differences but stay, because the run does not prune. */
+    final List<Subject> toPrune = new ArrayList<>();
+
     final List<String> warnings = new ArrayList<>();
-    final Set<Subject> applied = ConcurrentHashMap.newKeySet();
+    final Set<Change> applied = ConcurrentHashMap.newKeySet();
     int unchanged;
 
-    private Plan() {}
+    private Plan(Options options) {
+        this.options = options;
+    }
 
     /**
      * Compares the files with the current state of the leaders. Blocks, and changes nothing.
      *
-     * @param acceptsRisk true to add pools and addresses even though a restore may have lost their leases
      * @throws CommandException with one line for each error in the files
      */
-    public static Plan of(DesiredConfig desired, NexusClient client, boolean acceptsRisk) {
+    public static Plan of(DesiredConfig desired, NexusClient client, Options options) {
         RunningConfig running = new RunningConfig(client, ReadAt.OWNER.consistency(), positions -> {});
         desired.checkAgainst(running);
-        Plan plan = new Plan();
-        new PoolPlanner(plan, desired, running, acceptsRisk).plan();
+        Plan plan = new Plan(options);
+        new PoolPlanner(plan, desired, running, options.acceptsRisk()).plan();
         new ReservationPlanner(plan, desired, running).plan();
         new GroupAndIspPlanner(plan, desired, running).plan();
         desired.files.requireNoErrors();
@@ -68,8 +85,8 @@ public final class Plan {
         runningIds.stream().filter(id -> !fileIds.contains(id)).forEach(id -> notInFile.add(Subject.of(kind, id)));
     }
 
-    public boolean hasChanges() {
-        return !changes.isEmpty();
+    public boolean hasDifferences() {
+        return !changes.isEmpty() || !toPrune.isEmpty();
     }
 
     public boolean hasObstacles() {
@@ -78,24 +95,31 @@ public final class Plan {
 
     /**
      * Makes the changes kind by kind. Reservations precede groups and ISPs, so that no login reaches a new pool before its addresses are
-     * reserved. Each update names the revision that the plan has read, so it cannot undo what somebody has changed since. Blocks.
+     * reserved. Removals precede creations, because an address or a claimant may pass from one reservation to another. Each update names
+     * the revision that the plan has read, so it cannot undo what somebody has changed since. Blocks.
      *
      * @throws CommandException at the first failure; the changes made until then stay
      */
     public void apply(NexusClient client) {
         for (ObjectKind kind : ObjectKind.values()) {
-            ParallelCalls.all(
-                    changes.stream()
-                            .filter(change -> change.subject().kind() == kind)
-                            .toList(),
-                    change -> change.write().apply(client).handle((stored, thrown) -> {
-                        if (thrown != null) {
-                            throw failure(change, thrown instanceof CompletionException ? thrown.getCause() : thrown);
-                        }
-                        requireStored(change, stored);
-                        return applied.add(change.subject());
-                    }));
+            Map<Boolean, List<Change>> byRemoval = changes.stream()
+                    .filter(change -> change.subject().kind() == kind)
+                    .collect(Collectors.partitioningBy(change -> change.action() == Action.REMOVE));
+            ParallelCalls.all(byRemoval.getOrDefault(true, List.of()), change -> write(change, client));
+            ParallelCalls.all(byRemoval.getOrDefault(false, List.of()), change -> write(change, client));
         }
+    }
+
+    private CompletableFuture<Boolean> write(Change change, NexusClient client) {
+        return change.write().apply(client).handle((stored, thrown) -> {
+            if (thrown != null) {
+                throw failure(change, thrown instanceof CompletionException ? thrown.getCause() : thrown);
+            }
+            if (change.action() != Action.REMOVE) {
+                requireStored(change, stored);
+            }
+            return applied.add(change);
+        });
     }
 
     /** The cluster keeps a RADIUS attribute that a limited credential may not remove, and an older node ignores a new field. */

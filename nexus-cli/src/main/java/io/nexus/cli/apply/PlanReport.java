@@ -1,5 +1,6 @@
 package io.nexus.cli.apply;
 
+import io.nexus.cli.apply.Change.Action;
 import io.nexus.cli.apply.Change.Difference;
 import io.nexus.cli.apply.Change.Subject;
 import io.nexus.cli.common.Plurals;
@@ -33,19 +34,13 @@ public final class PlanReport {
     public List<String> description() {
         List<String> lines = new ArrayList<>();
         for (Change change : plan.changes) {
-            lines.add((change.creates() ? "+ " : "~ ") + change.subject().text());
+            lines.add(change.action().mark + " " + change.subject().text());
             shown(change)
-                    .forEach(difference -> lines.add("    " + difference.name() + ": "
-                            + (change.creates() ? "" : text(difference, difference.before()) + " -> ")
-                            + text(difference, difference.after())));
+                    .forEach(difference ->
+                            lines.add("    " + difference.name() + ": " + values(change.action(), difference)));
         }
-        if (!plan.notInFile.isEmpty()) {
-            lines.add("The file lacks these objects, which stay as they are:");
-            plan.notInFile.stream().limit(LISTED_MAX).forEach(subject -> lines.add("    " + subject.text()));
-            if (plan.notInFile.size() > LISTED_MAX) {
-                lines.add("    and " + (plan.notInFile.size() - LISTED_MAX) + " more; -o json lists all");
-            }
-        }
+        list(lines, "The file lacks these reservations, which --prune would remove:", plan.toPrune);
+        list(lines, "The file lacks these objects, which stay as they are:", plan.notInFile);
         plan.warnings.forEach(warning -> lines.add("warning: " + warning));
         for (Plan.Obstacle obstacle : plan.obstacles) {
             lines.add("! " + obstacle.subject().text() + " (" + obstacle.position() + ")");
@@ -53,6 +48,24 @@ public final class PlanReport {
             obstacle.commands().forEach(command -> lines.add("      " + command));
         }
         return lines.stream().map(TerminalText::escape).toList();
+    }
+
+    private static void list(List<String> lines, String heading, List<Subject> subjects) {
+        if (!subjects.isEmpty()) {
+            lines.add(heading);
+            subjects.stream().limit(LISTED_MAX).forEach(subject -> lines.add("    " + subject.text()));
+        }
+        if (subjects.size() > LISTED_MAX) {
+            lines.add("    and " + (subjects.size() - LISTED_MAX) + " more; -o json lists all");
+        }
+    }
+
+    private static String values(Action action, Difference difference) {
+        return switch (action) {
+            case CREATE -> text(difference, difference.after());
+            case UPDATE -> text(difference, difference.before()) + " -> " + text(difference, difference.after());
+            case REMOVE -> text(difference, difference.before());
+        };
     }
 
     private static Stream<Difference> shown(Change change) {
@@ -73,21 +86,26 @@ public final class PlanReport {
 
     /** Returns the last line, which says what has happened. */
     public String summary() {
-        long creations = plan.changes.stream().filter(Change::creates).count();
-        long updates = plan.changes.size() - creations;
         if (plan.hasObstacles()) {
             return "Nothing was changed, because of the " + Plurals.count(plan.obstacles.size(), "problem")
                     + " marked with \"!\".";
         }
-        if (!plan.hasChanges()) {
+        if (!plan.hasDifferences()) {
             return "No differences: the cluster has the file's " + Plurals.count(plan.unchanged, "object") + ".";
         }
-        if (isDryRun) {
-            return "Dry run: " + creations + " to create, " + updates + " to change, " + plan.unchanged + " unchanged.";
+        if (!isDryRun && plan.applied.size() < plan.changes.size()) {
+            return "Stopped after " + plan.applied.size() + " of " + Plurals.count(plan.changes.size(), "change") + ".";
         }
-        return plan.applied.size() < plan.changes.size()
-                ? "Stopped after " + plan.applied.size() + " of " + Plurals.count(plan.changes.size(), "change") + "."
-                : "Applied: " + creations + " created, " + updates + " changed, " + plan.unchanged + " unchanged.";
+        return (isDryRun ? "Dry run: " : "Applied: ") + count(Action.CREATE)
+                + (isDryRun ? " to create, " : " created, ") + count(Action.UPDATE)
+                + (isDryRun ? " to change, " : " changed, ")
+                + (count(Action.REMOVE) == 0 ? "" : count(Action.REMOVE) + (isDryRun ? " to remove, " : " removed, "))
+                + plan.unchanged + " unchanged"
+                + (plan.toPrune.isEmpty() ? "." : ", " + plan.toPrune.size() + " to remove with --prune.");
+    }
+
+    private long count(Action action) {
+        return plan.changes.stream().filter(change -> change.action() == action).count();
     }
 
     public String json() {
@@ -95,7 +113,12 @@ public final class PlanReport {
         report.put("dry_run", isDryRun);
         report.put("changes", plan.changes.stream().map(this::json).toList());
         report.put("needs_care", plan.obstacles.stream().map(PlanReport::json).toList());
-        report.put("not_in_file", plan.notInFile.stream().map(PlanReport::json).toList());
+        report.put(
+                "not_in_file",
+                Stream.concat(plan.notInFile.stream(), plan.toPrune.stream())
+                        .map(PlanReport::json)
+                        .toList());
+        report.put("to_prune", plan.toPrune.stream().map(PlanReport::json).toList());
         report.put("warnings", plan.warnings);
         report.put("unchanged", plan.unchanged);
         return JsonOutput.write(report);
@@ -103,8 +126,8 @@ public final class PlanReport {
 
     private Map<String, @Nullable Object> json(Change change) {
         Map<String, @Nullable Object> object = json(change.subject());
-        object.put("action", change.creates() ? "create" : "update");
-        object.put("applied", plan.applied.contains(change.subject()));
+        object.put("action", change.action().name().toLowerCase(Locale.ROOT));
+        object.put("applied", plan.applied.contains(change));
         object.put("fields", shown(change).map(PlanReport::json).toList());
         return object;
     }

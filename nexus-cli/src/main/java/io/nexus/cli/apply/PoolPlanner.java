@@ -2,6 +2,7 @@ package io.nexus.cli.apply;
 
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.Pool;
+import io.nexus.cli.apply.Change.Action;
 import io.nexus.cli.apply.Change.Difference;
 import io.nexus.cli.apply.Change.Subject;
 import io.nexus.cluster.common.Remedy;
@@ -63,7 +64,7 @@ final class PoolPlanner {
         }
         plan.add(new Change(
                 subject,
-                true,
+                Action.CREATE,
                 Difference.between(Map.of(), values),
                 source,
                 client -> client.createPool(request).thenApply(Pool::getSpec)));

@@ -2,6 +2,7 @@ package io.nexus.cli.apply;
 
 import io.nexus.api.v1.Group;
 import io.nexus.api.v1.UpdatePoolRequest;
+import io.nexus.cli.apply.Change.Action;
 import io.nexus.cli.apply.Change.Difference;
 import io.nexus.cli.apply.Change.Subject;
 import io.nexus.cli.apply.DesiredConfig.Defined;
@@ -67,7 +68,7 @@ final class PoolUpdatePlanner {
         UpdatePoolRequest request = request(spec.build());
         plan.add(new Change(
                 subject,
-                false,
+                Action.UPDATE,
                 differences,
                 source,
                 client -> client.updatePool(request)

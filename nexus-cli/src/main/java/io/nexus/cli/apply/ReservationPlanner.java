@@ -2,6 +2,7 @@ package io.nexus.cli.apply;
 
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.ReserveRequest;
+import io.nexus.cli.apply.Change.Action;
 import io.nexus.cli.apply.Change.Difference;
 import io.nexus.cli.apply.Change.Subject;
 import io.nexus.cli.apply.DesiredConfig.Defined;
@@ -25,7 +26,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Plans the new reservations. It never removes or moves one, and leaves alone the static addresses that follow the AAA server. */
+/** Plans the new reservations. It passes those that the files lack to {@link ReservationPruner}. */
 final class ReservationPlanner {
     private final Plan plan;
     private final DesiredConfig desired;
@@ -49,19 +50,19 @@ final class ReservationPlanner {
         Set<String> poolIds = new TreeSet<>(desired.pools.keySet());
         wanted.keySet().forEach(address -> poolIds.add(address.poolId()));
         poolIds.retainAll(running.pools.keySet());
+        ReservationPruner pruner = new ReservationPruner(plan, desired, running, wanted.keySet());
         for (ReservedRow row : running.reservations(List.copyOf(poolIds))) {
-            existing.put(row.unit(), row);
-            countByPool.merge(row.unit().poolId(), 1, Integer::sum);
-            if (!row.isStatic()) {
-                existingClaims.put(row.claim(), row);
-                if (!wanted.containsKey(row.unit())
-                        && running.pool(row.unit().poolId())
-                                .settled()
-                                .contains(row.unit().prefix())) {
-                    plan.notInFile.add(Subject.of(row));
+            Defined<ReservedRow> listed = wanted.get(row.unit());
+            boolean isListed = listed != null && listed.value().claimant().equals(row.claimant());
+            if (isListed || !pruner.removes(row)) {
+                existing.put(row.unit(), row);
+                countByPool.merge(row.unit().poolId(), 1, Integer::sum);
+                if (!row.isStatic()) {
+                    existingClaims.put(row.claim(), row);
                 }
             }
         }
+        pruner.plan();
         Map<Unit, Allocation> holders = running.holders(wanted.keySet().stream()
                 .filter(address -> !isUnchanged(address))
                 .toList());
@@ -168,7 +169,7 @@ final class ReservationPlanner {
         }
         plan.add(new Change(
                 subject,
-                sameAddress == null,
+                sameAddress == null ? Action.CREATE : Action.UPDATE,
                 differences,
                 source,
                 client -> client.reservations().reserve(request).thenApply(response -> request)));
@@ -206,7 +207,7 @@ final class ReservationPlanner {
         return row.request().toBuilder().setIp(Subject.of(row).id()).build();
     }
 
-    private static Remedy removal(ReservedRow row) {
+    static Remedy removal(ReservedRow row) {
         Subject subject = Subject.of(row);
         return Remedy.nexus("reservation remove").operand(subject.poolId()).operand(subject.id());
     }

@@ -22,6 +22,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -130,9 +132,9 @@ final class ApplyCommandTest {
     }
 
     /** Expects that the file changes nothing, runs the commands that are printed, and expects that the file then applies. */
-    private void followAdvice(String text, String reason) throws IOException {
+    private void followAdvice(String text, String reason, String... options) throws IOException {
         String before = admin.ok("export --format config");
-        String output = apply(ExitCode.REFUSED, text);
+        String output = apply(ExitCode.REFUSED, text, options);
         assertThat(output).contains(reason);
         assertThat(admin.ok("export --format config")).isEqualTo(before);
         output.lines()
@@ -247,6 +249,98 @@ final class ApplyCommandTest {
             assertThat(apply(ExitCode.USAGE, valid + error.getKey())).contains(error.getValue());
         }
         admin.run(ExitCode.NOT_FOUND, "pool show valid");
+    }
+
+    @Test
+    void renamedPoolOrIsp_isToldThatAnIdCannotChange() throws IOException {
+        String text = "pools: [{id: first, cidr: 10.30.0.0/24}]\nisps: [{id: former, realm: rename.example}]";
+        apply(ExitCode.OK, text);
+
+        assertThat(apply(ExitCode.USAGE, text.replace("first", "second")))
+                .contains("meant to rename first, keep its id");
+        assertThat(apply(ExitCode.USAGE, text.replace("former", "later")))
+                .contains("meant to rename former, keep its id");
+    }
+
+    @Test
+    void reservationThatTheFileLacks_isADifference_whichOnlyPruneRemoves() throws IOException {
+        String pool = "pools: [{id: prune, cidr: 10.31.0.0/24}]\n";
+        String ann = "reservations: [{pool_id: prune, ip: 10.31.0.9, subscriber_id: ann}]\n";
+        String none = pool + "reservations: []";
+        apply(ExitCode.OK, pool + ann);
+        try (NexusClient client = client()) {
+            client.reservations()
+                    .reserve(ReserveRequest.newBuilder()
+                            .setPoolId("prune")
+                            .setIp("10.31.0.7")
+                            .setSubscriberId("billed")
+                            .setStaticOrigin("reply")
+                            .build())
+                    .join();
+        }
+
+        assertThat(apply(ExitCode.DIFFERENT, none, "--dry-run")).contains("1 to remove with --prune");
+        assertThat(new ObjectMapper()
+                        .readTree(apply(ExitCode.OK, none, "-o json"))
+                        .path("to_prune")
+                        .findValuesAsText("id"))
+                .containsExactly("10.31.0.9");
+        assertThat(apply(ExitCode.DIFFERENT, none, "--prune --dry-run")).contains("1 to remove,");
+        assertThat(apply(ExitCode.OK, none, "--prune"))
+                .contains("- reservation 10.31.0.9 in prune\n    subscriber_id: ann\n", "1 removed");
+
+        assertThat(apply(ExitCode.OK, none, "--dry-run")).contains("No differences");
+        assertThat(admin.ok("reservation list prune")).contains("billed").doesNotContain("ann");
+    }
+
+    @Test
+    void prune_leavesThePoolsWhoseReservationsTheFileDoesNotManage() throws IOException {
+        String pool = "pools: [{id: billing, cidr: 10.32.0.0/24}]\n";
+        apply(ExitCode.OK, pool + "reservations: [{pool_id: billing, ip: 10.32.0.9, subscriber_id: ann}]");
+        String bob = "reservations: [{pool_id: billing, ip: 10.32.0.8, subscriber_id: bob}]";
+
+        for (String text : List.of(pool, bob, pool + "---\nreservations: []")) {
+            assertThat(apply(ExitCode.OK, text, "--prune")).doesNotContain("remove");
+        }
+
+        assertThat(export("billing")).contains("ann", "bob");
+        assertThat(apply(ExitCode.OK, pool + "---\n" + bob, "--prune")).contains("1 removed");
+    }
+
+    @Test
+    void prune_swapsReservations_butNotThoseOfAnAddressInUse() throws IOException {
+        String text = """
+                pools: [{id: swap, range: 10.33.0.8-10.33.0.9}]
+                reservations:
+                - {pool_id: swap, ip: 10.33.0.8, subscriber_id: %s}
+                - {pool_id: swap, ip: 10.33.0.9, subscriber_id: %s}
+                """;
+        apply(ExitCode.OK, text.formatted("ann", "bob"));
+        assertThat(apply(ExitCode.OK, text.formatted("bob", "ann"), "--prune"))
+                .contains("2 created, 0 changed, 2 removed");
+        assertThat(admin.ok("allocate ann --pool swap")).contains("10.33.0.9");
+
+        String withoutAnn = text.substring(0, text.lastIndexOf("- {")).formatted("bob");
+        apply(ExitCode.REFUSED, withoutAnn, "--prune --accept-risk");
+        followAdvice(withoutAnn, "ann has the address now", "--prune");
+
+        assertThat(admin.ok("explain 10.33.0.9")).contains("ann");
+        admin.run(ExitCode.REFUSED, "allocate eve --pool swap");
+    }
+
+    @Test
+    void prune_ofMostReservationsOfAPool_mustBeConfirmed() throws IOException {
+        String pool = "pools: [{id: many, cidr: 10.34.0.0/24}]\nreservations:\n";
+        apply(
+                ExitCode.OK,
+                IntStream.range(10, 21)
+                        .mapToObj(i -> "- {pool_id: many, ip: 10.34.0." + i + ", subscriber_id: u" + i + "}\n")
+                        .collect(Collectors.joining("", pool, "")));
+
+        String advice = "export --format=config --pool=many";
+        assertThat(apply(ExitCode.REFUSED, pool, "--prune")).contains("lacks 11 reservations", advice);
+        assertThat(apply(ExitCode.OK, admin.ok(advice), "--prune")).contains("No differences");
+        assertThat(apply(ExitCode.OK, pool, "--prune --accept-risk")).contains("11 removed");
     }
 
     @Test
@@ -408,7 +502,8 @@ final class ApplyCommandTest {
         String text =
                 "pools: [{id: race, cidr: 10.9.0.0/23}, {id: race-2, cidr: 10.9.2.0/24}]\ngroups: [{id: races, pools: [race, race-2]}]";
         try (NexusClient client = client()) {
-            Plan plan = Plan.of(new DesiredConfig(ConfigFiles.read(List.of(file(text)))), client, false);
+            Plan plan = Plan.of(
+                    new DesiredConfig(ConfigFiles.read(List.of(file(text)))), client, new Plan.Options(false, false));
             admin.ok("pool update race --exclude 10.9.0.9");
 
             assertThatThrownBy(() -> plan.apply(client)).hasMessageContaining("Somebody else has just changed it");

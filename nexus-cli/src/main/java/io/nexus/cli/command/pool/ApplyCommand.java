@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
         description = {
             "Apply a YAML file of pools, groups, ISPs and reservations.",
             "The command checks the whole file before its first change, and can be repeated. An omitted field gets its default."
-                    + " It never deletes an object or ends a session. If a change needs care, such as shrinking a pool, it"
+                    + " It never ends a session, and deletes only reservations, with --prune. If a change needs care, such as shrinking a pool, it"
                     + " changes nothing and prints the command to use.",
             "`nexus export --format config` writes such a file, and docs/guides/pools-file.md describes it."
         },
@@ -54,9 +54,16 @@ public final class ApplyCommand implements Callable<Integer> {
     boolean isDryRun;
 
     @Option(
+            names = "--prune",
+            description =
+                    "Remove the reservations that the file lacks from the pools whose reservations it manages. Static addresses stay.")
+    boolean prunes;
+
+    @Option(
             names = "--accept-risk",
             description =
-                    "After a restore: add the file's new pools and addresses, although sessions that Nexus has forgotten may use them.")
+                    "After a restore: add the file's new pools and addresses, although sessions that Nexus has forgotten may use them."
+                            + " With --prune: also remove more reservations from a pool than the file lists for it.")
     boolean acceptsRisk;
 
     @Option(
@@ -70,7 +77,7 @@ public final class ApplyCommand implements Callable<Integer> {
     public Integer call() {
         DesiredConfig desired = new DesiredConfig(ConfigFiles.read(files));
         try (NexusClient client = cluster.client()) {
-            Plan plan = Plan.of(desired, client, acceptsRisk);
+            Plan plan = Plan.of(desired, client, new Plan.Options(prunes, acceptsRisk));
             PlanReport report = new PlanReport(plan, isDryRun);
             if (output == Format.table) {
                 report.description().forEach(cluster.out()::println);
@@ -85,7 +92,7 @@ public final class ApplyCommand implements Callable<Integer> {
             }
             return (plan.hasObstacles()
                             ? ExitCode.REFUSED
-                            : isDryRun && plan.hasChanges() ? ExitCode.DIFFERENT : ExitCode.OK)
+                            : isDryRun && plan.hasDifferences() ? ExitCode.DIFFERENT : ExitCode.OK)
                     .code();
         }
     }
