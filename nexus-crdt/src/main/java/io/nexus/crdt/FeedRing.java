@@ -21,7 +21,7 @@ public final class FeedRing {
     /** The memory overhead of a change set beyond its encoded bytes. */
     private static final long SLOT_OVERHEAD_BYTES = 100;
 
-    private final long bytesMax;
+    private long bytesMax;
     private final int stepsMax;
     private final SpareBytes spare;
     /** Change sets after these seqs are retained; one entry per running transfer. */
@@ -57,6 +57,11 @@ public final class FeedRing {
     /** Returns the encoded size of the buffered change sets. */
     public synchronized long bytes() {
         return bytes;
+    }
+
+    /** Changes the limit on encoded bytes, which the next append enforces. */
+    public synchronized void setMaxBytes(long limit) {
+        bytesMax = limit;
     }
 
     /** Empties the ring after the store has jumped to a new position without applying change sets. */

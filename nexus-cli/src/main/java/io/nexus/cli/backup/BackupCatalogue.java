@@ -27,7 +27,7 @@ final class BackupCatalogue {
     private final Map<Integer, GroupEntry> groups = new TreeMap<>();
     private final List<IspEntry> isps = new ArrayList<>();
     private final List<Credential> credentials = new ArrayList<>();
-    private int ringSegments;
+    private List<Integer> ringSegments = List.of();
 
     /** Reads all rows of the meta group. Blocks. */
     static BackupCatalogue of(BackupChain.Rows rows) throws IOException {
@@ -50,12 +50,12 @@ final class BackupCatalogue {
         } else if (kind == CatalogueKeys.CREDENTIAL) {
             credentials.add(CredentialCodec.decode(value));
         } else if (kind == CatalogueKeys.PLAN) {
-            ringSegments = PlanCodec.decode(value).segmentCount();
+            ringSegments = PlanCodec.decode(value).ringSegments();
         }
     }
 
-    /** Returns the number of segments, without the meta group and single-replica segments. */
-    int ringSegments() {
+    /** Returns the segments, without the meta group and single-replica segments. */
+    List<Integer> ringSegments() {
         return ringSegments;
     }
 

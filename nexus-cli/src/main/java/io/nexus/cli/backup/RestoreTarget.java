@@ -7,6 +7,8 @@ import io.nexus.api.client.call.RetryFields;
 import io.nexus.api.v1.ClusterServiceGrpc;
 import io.nexus.api.v1.HashringRequest;
 import io.nexus.api.v1.RestoreServiceGrpc.RestoreServiceBlockingStub;
+import io.nexus.cli.common.RingSegments;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -62,12 +64,11 @@ record RestoreTarget(RestoreServiceBlockingStub node, long origin, long backup) 
         });
     }
 
-    /** Returns the cluster's number of segments, without the meta group and single-replica segments. */
-    int ringSegments() {
-        return call(stub -> ClusterServiceGrpc.newBlockingStub(stub.getChannel())
+    /** Returns the cluster's segments, without the meta group and single-replica segments. */
+    List<Integer> ringSegments() {
+        return RingSegments.of(call(stub -> ClusterServiceGrpc.newBlockingStub(stub.getChannel())
                 .withDeadline(stub.getCallOptions().getDeadline())
-                .getHashring(HashringRequest.getDefaultInstance())
-                .getSegmentCount());
+                .getHashring(HashringRequest.getDefaultInstance())));
     }
 
     /** Returns whether the failure is a rejection that a retry would not change. */

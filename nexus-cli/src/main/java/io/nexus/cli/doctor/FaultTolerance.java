@@ -9,7 +9,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,11 +28,12 @@ record FaultTolerance(int nodes, String summary, String advice) {
                 .filter(NodeSurvey::isInCluster)
                 .map(NodeSurvey::requireStatus)
                 .toList();
-        int ringSegments = survey.facts().stream()
-                .mapToInt(ClusterFacts::ringSegments)
-                .max()
-                .orElse(0);
-        if (ringSegments == 0
+        Set<Integer> ringSegments = survey.facts().stream()
+                .flatMap(facts -> facts.ringSegments().stream())
+                .collect(Collectors.toSet());
+        Predicate<SegmentStatus> isReplicated =
+                group -> group.getSegment() == 0 || ringSegments.contains(group.getSegment());
+        if (ringSegments.isEmpty()
                 || PortCheck.findsBrokenLink(survey)
                 || statuses.stream()
                                 .map(StatusResponse::getClusterId)
@@ -44,9 +48,8 @@ record FaultTolerance(int nodes, String summary, String advice) {
         statuses.stream()
                 .flatMap(status -> status.getSegmentsList().stream())
                 .forEach(view -> newest.merge(view.getSegment(), view, BinaryOperator.maxBy(byAge)));
-        List<SegmentStatus> groups = newest.values().stream()
-                .filter(group -> group.getSegment() <= ringSegments)
-                .toList();
+        List<SegmentStatus> groups =
+                newest.values().stream().filter(isReplicated).toList();
         int spare = groups.stream()
                 .mapToInt(group -> spareVoters(survey, group))
                 .min()
@@ -55,7 +58,7 @@ record FaultTolerance(int nodes, String summary, String advice) {
             return null;
         }
         boolean hasSingleReplicaPools =
-                newest.values().stream().anyMatch(group -> group.getSegment() > ringSegments && group.getPools() > 0);
+                newest.values().stream().anyMatch(group -> !isReplicated.test(group) && group.getPools() > 0);
         String summary = spare == 0
                 ? "The cluster survives no further loss of a node, because that can cost a quorum."
                 : "The cluster survives the loss of any " + Plurals.count(spare, "node")

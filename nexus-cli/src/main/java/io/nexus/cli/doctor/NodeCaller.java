@@ -22,6 +22,7 @@ import io.nexus.api.v1.PortProbe.Result;
 import io.nexus.api.v1.RadiusSender;
 import io.nexus.api.v1.StatusRequest;
 import io.nexus.api.v1.StatusResponse;
+import io.nexus.cli.common.RingSegments;
 import io.nexus.cli.doctor.NodeSurvey.CallError;
 import io.nexus.cli.doctor.NodeSurvey.ClockOffset;
 import io.nexus.server.admin.diagnostics.ProbeFailures;
@@ -115,12 +116,11 @@ final class NodeCaller {
 
     ClusterFacts facts(String address) {
         ManagedChannel channel = security.newChannelBuilder(address).build();
-        int segments = 0;
+        List<Integer> segments = List.of();
         try {
-            segments = ClusterServiceGrpc.newBlockingStub(channel)
+            segments = RingSegments.of(ClusterServiceGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                    .getHashring(HashringRequest.getDefaultInstance())
-                    .getSegmentCount();
+                    .getHashring(HashringRequest.getDefaultInstance()));
             ListAlertsResponse alerts = AlertServiceGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(timeout.plus(NODE_PROBE_TIME).toMillis(), TimeUnit.MILLISECONDS)
                     .listAlerts(ListAlertsRequest.getDefaultInstance());

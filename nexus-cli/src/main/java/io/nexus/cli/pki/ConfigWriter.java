@@ -43,7 +43,7 @@ final class ConfigWriter {
                   raft_addr: %s
                   # A node with an empty data directory finds its cluster through these addresses.
                   peers: %s
-                  # Fixed at bootstrap. auto: one per founding node, at least 3. Set more if the cluster will grow.
+                  # auto: at least 3, and one per node as the cluster grows.
                   segments: %s
                 %s
                 api:
@@ -83,7 +83,7 @@ final class ConfigWriter {
         String text = """
                 # Every pod reads this file. The StatefulSet sets each pod's name, peers and data directory.
                 cluster:
-                  # Fixed at bootstrap. auto: one per founding node, at least 3. Set more if the cluster will grow.
+                  # auto: at least 3, and one per node as the cluster grows.
                   segments: %s
 
                 security:

@@ -416,7 +416,7 @@ final class DiagnosisTest {
         return Diagnosis.of(new Survey(
                 nodes.stream().map(Node::survey).toList(),
                 NOW,
-                List.of(new ClusterFacts(1, alerts.build(), "")),
+                List.of(new ClusterFacts(List.of(1), alerts.build(), "")),
                 List.of(senders)));
     }
 

@@ -169,7 +169,7 @@ public final class CatalogueEngine implements Engine {
         }
         if (command instanceof MembershipCommand change) {
             MembershipDecision decision = new MembershipPolicy(clusterState, current, clockMillis).decide(change);
-            store(decision.state(), pending);
+            storeWithFounders(decision.state(), current, pending);
             return decision.outcome();
         }
         if (command instanceof RecordBackup backup) {
@@ -245,6 +245,18 @@ public final class CatalogueEngine implements Engine {
         store(clusterState.with(next).with(segment == 0 ? changes.liftedTo(next.version()) : changes), pending);
     }
 
+    /** Also records the first voters of a segment that the new topology adds, because only they may bootstrap its Raft group. */
+    private void storeWithFounders(ClusterState next, ClusterPlan before, PendingRows pending) {
+        store(next, pending);
+        int segment = before.groupCount();
+        ClusterPlan plan = next.plan();
+        if (plan != null && plan.has(segment)) {
+            pending.put(
+                    CatalogueKeys.founder(segment),
+                    String.join(",", plan.voters(segment)).getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
     private void store(ClusterState next, PendingRows pending) {
         next.write(clusterState, pending);
         clusterState = next;
@@ -288,9 +300,8 @@ public final class CatalogueEngine implements Engine {
         if (placement != null && placement.refusal() != null) {
             return placement.refusal();
         }
-        int segment = placement != null
-                ? placement.segment()
-                : PoolPlacement.segment(current.hashSeed(), spec.id(), current.segmentCount());
+        int segment =
+                placement != null ? placement.segment() : PoolPlacement.segment(current, spec.id(), pools::countOf);
         PoolEntry entry = new PoolEntry(spec, instances.issue(pending), segment);
         pools.add(entry);
         pending.put(CatalogueKeys.entry(entry.instance()), PoolEntryCodec.encode(entry));
@@ -301,9 +312,7 @@ public final class CatalogueEngine implements Engine {
     private SingleReplicaPlacement placeSingleReplica(List<String> nodes, ClusterPlan current, PendingRows pending) {
         SingleReplicaPlacement placement = SingleReplicaPlacement.choose(nodes, clusterState, current, pools);
         if (placement.isNew()) {
-            store(clusterState.with(placement.plan()), pending);
-            pending.put(
-                    CatalogueKeys.founder(placement.segment()), placement.node().getBytes(StandardCharsets.UTF_8));
+            storeWithFounders(clusterState.with(placement.plan()), current, pending);
         }
         return placement;
     }
@@ -328,7 +337,7 @@ public final class CatalogueEngine implements Engine {
         if (!recovery.isReconciliationPending()) {
             return Accepted.UNCHANGED;
         }
-        store(SingleReplicaPlacement.addMissingSegments(clusterState, command.pools()), pending);
+        store(CatalogueRecovery.addMissingSegments(clusterState, command.pools()), pending);
         updater.removeSuperseded(command.pools(), pending);
         // Revisions come first, as added pools may use addresses that a shrink freed.
         updater.applyMissedRevisions(

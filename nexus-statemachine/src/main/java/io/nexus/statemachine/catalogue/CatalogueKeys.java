@@ -24,8 +24,8 @@ import java.nio.charset.StandardCharsets;
  * 0x2B [origin u64, instance u32]  DELETED_POOL   the local entry (PoolEntryCodec) of a restored pool that was
  *                                                 deleted before the backup
  * 0x2C [backup u64]                RECORDS        0x01; the records of this backup have been restored
- * 0x2D [segment u16]               FOUNDER        the id, in UTF-8, of the node that creates the Raft group of
- *                                                 a single-replica segment
+ * 0x2D [segment u16]               FOUNDER        the ids, in UTF-8 and separated by commas, of the nodes that
+ *                                                 create the Raft group of an added segment
  * 0x2E [origin u64, segment u16]   SEGMENT_MAP    the local segment, u16, for the single-replica pools of a
  *                                                 backup's segment
  * 0x2F [command u64]               CREATION       the pool that a recent request created or found:

@@ -6,8 +6,10 @@ import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Accepted;
 import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Incarnation;
 import io.nexus.statemachine.model.NodeEntry;
+import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.storage.Rows;
 import java.nio.ByteBuffer;
@@ -75,6 +77,41 @@ final class CatalogueRecovery {
         return Accepted.CHANGED;
     }
 
+    /**
+     * Adds the segments that pools refer to but that a rebuilt catalogue has lost. Each is assigned to surviving nodes. If the
+     * segment's Raft group still has a leader, the leader hands the group over to those nodes; otherwise the segment is rebuilt like
+     * any other. A lost segment that has no replicated pool becomes a single-replica segment.
+     */
+    static ClusterState addMissingSegments(ClusterState state, List<PoolEntry> pools) {
+        ClusterPlan plan = state.plan();
+        if (plan == null) {
+            return state;
+        }
+        boolean mayHaveGrown = plan.featureLevel() >= FeatureLevel.LEVEL_6;
+        int end = mayHaveGrown
+                ? ClusterPlan.streamsMax(plan.segmentCount())
+                : plan.segmentCount() + 1 + ClusterPlan.LONE_MAX;
+        int last = pools.stream()
+                .mapToInt(PoolEntry::segment)
+                .filter(segment -> segment < end)
+                .max()
+                .orElse(0);
+        List<String> survivors = plan.voters(ClusterPlan.META_SEGMENT);
+        for (int next = plan.groupCount(); next <= last; next++) {
+            int segment = next;
+            boolean isOnRing = !SingleReplicaPlacement.canAddSegment(plan)
+                    || pools.stream()
+                            .anyMatch(pool ->
+                                    pool.segment() == segment && !pool.spec().isSingleReplica());
+            if (isOnRing && mayHaveGrown && plan.ringSegments().size() < ClusterPlan.NODES_MAX) {
+                plan = plan.withRingSegment(survivors);
+            } else if (SingleReplicaPlacement.canAddSegment(plan)) {
+                plan = plan.withSingleReplicaSegment(survivors.get(0));
+            }
+        }
+        return state.with(plan);
+    }
+
     void markReconciled(PendingRows pending) {
         reconciliationPending = false;
         pending.delete(CatalogueKeys.unsettled());
@@ -95,7 +132,8 @@ final class CatalogueRecovery {
                         plan.hashSeed(),
                         plan.formatVersion(),
                         plan.virtualNodes(),
-                        assignments),
+                        assignments,
+                        plan.addedRingSegments()),
                 pending);
     }
 

@@ -71,7 +71,7 @@ final class CatalogueRestoreHandler {
         if (command instanceof PlacePool place) {
             return place(place, plan, pending);
         } else if (command instanceof RestoreGroup restore) {
-            return references.restore(restore.group(), plan.segmentCount(), pending);
+            return references.restore(restore.group(), plan.ringSegments(), pending);
         } else if (command instanceof RestoreIsp restore) {
             return references.restore(restore.isp(), pending);
         } else if (command instanceof NoteRecords note) {
@@ -138,10 +138,10 @@ final class CatalogueRestoreHandler {
         return chosen;
     }
 
-    private static int segment(PoolEntry backupEntry, ClusterPlan plan) {
-        return backupEntry.segment() >= 1 && backupEntry.segment() <= plan.segmentCount()
+    private int segment(PoolEntry backupEntry, ClusterPlan plan) {
+        return plan.ringSegments().contains(backupEntry.segment())
                 ? backupEntry.segment()
-                : PoolPlacement.segment(plan.hashSeed(), backupEntry.spec().id(), plan.segmentCount());
+                : PoolPlacement.segment(plan, backupEntry.spec().id(), pools::countOf);
     }
 
     private @Nullable Outcome checkNewPool(PoolSpec spec, boolean ended) {

@@ -4,6 +4,7 @@ import static io.nexus.statemachine.catalogue.MembershipDecision.changed;
 import static io.nexus.statemachine.catalogue.MembershipDecision.refused;
 import static io.nexus.statemachine.catalogue.MembershipDecision.unchanged;
 
+import io.nexus.statemachine.command.Command.AddSegment;
 import io.nexus.statemachine.command.Command.AdmitNode;
 import io.nexus.statemachine.command.Command.AdvanceMove;
 import io.nexus.statemachine.command.Command.BeginMove;
@@ -16,12 +17,14 @@ import io.nexus.statemachine.command.Command.RaiseFeatureLevel;
 import io.nexus.statemachine.model.AddressChangeValidator;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.JoinToken;
 import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Decides the commands that admit, change and remove cluster members. Replica moves are delegated to {@link ReplicaMovePolicy}.
@@ -47,6 +50,9 @@ record MembershipPolicy(ClusterState state, ClusterPlan plan, long clockMillis) 
         }
         if (command instanceof ChangeNodeAddresses change) {
             return changeAddresses(change);
+        }
+        if (command instanceof AddSegment add) {
+            return addSegment(add);
         }
         ReplicaMovePolicy moves = new ReplicaMovePolicy(state, plan, clockMillis);
         if (command instanceof BeginMove begin) {
@@ -76,6 +82,21 @@ record MembershipPolicy(ClusterState state, ClusterPlan plan, long clockMillis) 
         }
         return changed(
                 state.with(plan.next(plan.nodes(), plan.votersBySegment()).withFeatureLevel(command.level())));
+    }
+
+    private MembershipDecision addSegment(AddSegment command) {
+        List<String> voters = command.voters();
+        boolean isValid = command.planVersion() == plan.version()
+                && plan.featureLevel() >= FeatureLevel.LEVEL_6
+                && plan.ringSegments().size() < Math.min(plan.nodes().size(), ClusterPlan.NODES_MAX)
+                && !voters.isEmpty()
+                && Set.copyOf(voters).size() == voters.size()
+                && voters.stream()
+                        .allMatch(
+                                node -> plan.names(node) && changes().membershipState(node) == MembershipState.ACTIVE);
+        return isValid
+                ? changed(state.with(plan.withRingSegment(voters)))
+                : refused(state, "segment", "The topology has changed since the segment was proposed.");
     }
 
     private MembershipDecision changeAddresses(ChangeNodeAddresses command) {

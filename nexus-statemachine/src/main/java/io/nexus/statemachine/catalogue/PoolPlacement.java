@@ -1,9 +1,13 @@
 package io.nexus.statemachine.catalogue;
 
+import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.FeatureLevel;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.function.IntUnaryOperator;
 
 /**
- * Chooses the segment of a new pool by hashing its id. The catalogue records the result, so a change would affect only
+ * Chooses the segment of a new pool by consistent hashing with bounded load. The catalogue records the result, so a change would affect only
  * new pools. But all replicas must agree, so the test vectors in {@code PoolPlacementTest} must never change.
  */
 public final class PoolPlacement {
@@ -11,6 +15,18 @@ public final class PoolPlacement {
     private static final long FNV_PRIME = 0x100000001b3L;
 
     private PoolPlacement() {}
+
+    /** Returns the first ring segment from the id's hash on that has the fewest pools. Before feature level 6, the hash alone decides. */
+    static int segment(ClusterPlan plan, String poolId, IntUnaryOperator poolCount) {
+        List<Integer> ring = plan.ringSegments();
+        int hashed = segment(plan.hashSeed(), poolId, ring.size()) - 1;
+        int chosen = ring.get(hashed);
+        for (int step = 1; step < ring.size() && plan.featureLevel() >= FeatureLevel.LEVEL_6; step++) {
+            int next = ring.get((hashed + step) % ring.size());
+            chosen = poolCount.applyAsInt(next) < poolCount.applyAsInt(chosen) ? next : chosen;
+        }
+        return chosen;
+    }
 
     /**
      * Divides the hash ring into equal arcs and returns the one, from 1 to segmentCount, that holds the id's unsigned

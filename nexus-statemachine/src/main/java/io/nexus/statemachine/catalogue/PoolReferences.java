@@ -19,6 +19,7 @@ import io.nexus.statemachine.model.IspEntry;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.storage.Rows;
+import java.util.List;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -103,8 +104,8 @@ final class PoolReferences {
     }
 
     /** Restores a pool group from a backup. It keeps its instance, revision and home segment if that segment exists. */
-    Outcome restore(GroupEntry group, int segments, PendingRows pending) {
-        boolean hasHome = group.home() >= 1 && group.home() <= segments;
+    Outcome restore(GroupEntry group, List<Integer> ringSegments, PendingRows pending) {
+        boolean hasHome = ringSegments.contains(group.home());
         return groups.create(group.id(), group.pools(), hasHome ? group : null, pending);
     }
 

@@ -1,14 +1,10 @@
 package io.nexus.statemachine.catalogue;
 
-import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
-
 import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
-import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -64,36 +60,11 @@ record SingleReplicaPlacement(
         int existingSegment = firstSegmentOn(plan, node);
         return existingSegment > 0
                 ? new SingleReplicaPlacement(plan, existingSegment, node, false, null)
-                : new SingleReplicaPlacement(addSegment(plan, node), plan.groupCount(), node, true, null);
+                : new SingleReplicaPlacement(plan.withSingleReplicaSegment(node), plan.groupCount(), node, true, null);
     }
 
-    /**
-     * Adds the single-replica segments that pools refer to but that a rebuilt catalogue has lost. Each is assigned to a
-     * surviving node. If the segment's Raft group still has a leader, the leader hands the group over to that node;
-     * otherwise the segment is rebuilt like any other.
-     */
-    static ClusterState addMissingSegments(ClusterState state, List<PoolEntry> pools) {
-        ClusterPlan plan = state.plan();
-        int end = plan == null ? 0 : ClusterPlan.streamsMax(plan.segmentCount());
-        int last = pools.stream()
-                .mapToInt(PoolEntry::segment)
-                .filter(segment -> segment < end)
-                .max()
-                .orElse(0);
-        while (plan != null && !plan.has(last)) {
-            plan = addSegment(plan, plan.voters(META_SEGMENT).get(0));
-        }
-        return plan == null || plan.equals(state.plan()) ? state : state.with(plan);
-    }
-
-    private static boolean canAddSegment(ClusterPlan plan) {
-        return plan.groupCount() < ClusterPlan.streamsMax(plan.segmentCount());
-    }
-
-    private static ClusterPlan addSegment(ClusterPlan plan, String node) {
-        List<List<String>> assignments = new ArrayList<>(plan.votersBySegment());
-        assignments.add(List.of(node));
-        return plan.next(plan.nodes(), assignments);
+    static boolean canAddSegment(ClusterPlan plan) {
+        return plan.segments().filter(plan::isSingleReplica).count() < ClusterPlan.LONE_MAX;
     }
 
     /** Returns the node's lowest single-replica segment, or 0 if it has none. */

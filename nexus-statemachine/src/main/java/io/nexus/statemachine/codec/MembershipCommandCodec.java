@@ -1,6 +1,7 @@
 package io.nexus.statemachine.codec;
 
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.Command.AddSegment;
 import io.nexus.statemachine.command.Command.AdmitNode;
 import io.nexus.statemachine.command.Command.AdvanceMove;
 import io.nexus.statemachine.command.Command.BeginMove;
@@ -24,6 +25,7 @@ final class MembershipCommandCodec {
     private static final int PREFER_LEADER = 43;
     private static final int RAISE_FEATURE_LEVEL = 64;
     private static final int CHANGE_NODE_ADDRESSES = 80;
+    private static final int ADD_SEGMENT = 200;
 
     private MembershipCommandCodec() {}
 
@@ -47,6 +49,8 @@ final class MembershipCommandCodec {
             writer.string(prefer.nodeId());
         } else if (command instanceof ChangeNodeAddresses change) {
             PlanCodec.writeNode(writer.u8(CHANGE_NODE_ADDRESSES).vint(change.planVersion()), change.node());
+        } else if (command instanceof AddSegment add) {
+            ListCodec.write(writer.u8(ADD_SEGMENT).vint(add.planVersion()), add.voters(), ByteWriter::string);
         } else if (command instanceof RaiseFeatureLevel raise) {
             writer.u8(RAISE_FEATURE_LEVEL).vint31(raise.level());
             ListCodec.write(writer, raise.confirmedNodeIds(), ByteWriter::string);
@@ -62,6 +66,7 @@ final class MembershipCommandCodec {
             case ADVANCE_MOVE -> new AdvanceMove(reader.vint(), ReplicaMove.Phase.ofCode(reader.u8()), reader.bool());
             case PREFER_LEADER -> new PreferOwner(reader.vint(), reader.vint31(), reader.string());
             case CHANGE_NODE_ADDRESSES -> new ChangeNodeAddresses(reader.vint(), PlanCodec.readNode(reader));
+            case ADD_SEGMENT -> new AddSegment(reader.vint(), ListCodec.read(reader, 1, ByteReader::string));
             case RAISE_FEATURE_LEVEL ->
                 new RaiseFeatureLevel(reader.vint31(), ListCodec.read(reader, 1, ByteReader::string));
             default -> GroupCommandCodec.read(type, reader);

@@ -1,6 +1,7 @@
 package io.nexus.statemachine.codec;
 
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.NodeEntry;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -26,6 +27,9 @@ public final class PlanCodec {
         writer.vint31(plan.segmentCount()).u64(plan.hashSeed());
         writer.vint31(plan.formatVersion()).vint31(plan.virtualNodes());
         ListCodec.write(writer, plan.votersBySegment(), PlanCodec::writeReplicas);
+        if (plan.featureLevel() >= FeatureLevel.LEVEL_6) {
+            ListCodec.write(writer, plan.addedRingSegments(), ByteWriter::vint31);
+        }
     }
 
     static ClusterPlan read(ByteReader reader) {
@@ -37,8 +41,11 @@ public final class PlanCodec {
         int formatVersion = reader.vint31();
         int virtualNodes = reader.vint31();
         List<List<String>> replicas = ListCodec.read(reader, 1, PlanCodec::readReplicas);
+        List<Integer> added = FeatureLevel.ofFormatVersion(formatVersion) >= FeatureLevel.LEVEL_6
+                ? ListCodec.read(reader, 1, ByteReader::vint31)
+                : List.of();
         return new ClusterPlan(
-                version, clusterId, nodes, segmentCount, hashSeed, formatVersion, virtualNodes, replicas);
+                version, clusterId, nodes, segmentCount, hashSeed, formatVersion, virtualNodes, replicas, added);
     }
 
     static void writeNode(ByteWriter writer, NodeEntry node) {

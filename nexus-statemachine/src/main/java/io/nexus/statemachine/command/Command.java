@@ -349,6 +349,22 @@ public sealed interface Command {
     record PreferOwner(long planVersion, int segment, String nodeId) implements MembershipCommand {}
 
     /**
+     * Adds a segment to the hash ring. A duplicate is rejected, because the topology has a new version by then.
+     *
+     * @param voters the nodes that bootstrap the segment's Raft group, preferred leader first
+     */
+    record AddSegment(long planVersion, List<String> voters) implements MembershipCommand {
+        public AddSegment {
+            voters = List.copyOf(voters);
+        }
+
+        @Override
+        public int requiredFeatureLevel() {
+            return FeatureLevel.LEVEL_6;
+        }
+    }
+
+    /**
      * Raises the cluster's feature level. Accepted without effect if the level is that high already. Nodes of the first
      * release cannot decode this command, so the proposer first confirms that every node supports the level.
      *

@@ -4,6 +4,7 @@ import static io.nexus.statemachine.catalogue.CatalogueFixture.PLAN;
 import static io.nexus.statemachine.catalogue.CatalogueFixture.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.crdt.Position;
 import io.nexus.statemachine.codec.ChangesCodec;
 import io.nexus.statemachine.codec.PlanCodec;
 import io.nexus.statemachine.command.Command;
@@ -17,8 +18,11 @@ import io.nexus.statemachine.command.Outcome.Accepted;
 import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.Incarnation;
 import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
+import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.ReplicaMove;
 import io.nexus.statemachine.model.ReplicaMove.Phase;
@@ -202,6 +206,39 @@ final class MembershipRulesTest {
         assertThat(plan().votersBySegment().get(0)).containsExactly("n3", "n1", "n2");
         assertThat(catalogue.apply(new PreferOwner(2, 0, "n3"))).isEqualTo(Accepted.UNCHANGED);
         refuse(new PreferOwner(2, 2, "n2"), "The topology has changed");
+    }
+
+    @Test
+    void addSegment_needsLevel6_aNodeWithoutOne_andActiveVoters() {
+        refuse(new Command.AddSegment(1, List.of("n3")), "has changed");
+        accept(new Command.RaiseFeatureLevel(FeatureLevel.LEVEL_6, List.of("n1", "n2", "n3")));
+        refuse(new Command.AddSegment(2, List.of("n3", "n9")), "has changed");
+        refuse(new Command.AddSegment(2, List.of("n3", "n3")), "has changed");
+
+        accept(new Command.AddSegment(2, List.of("n3", "n1")));
+
+        assertThat(plan().ringSegments()).containsExactly(1, 2, 3);
+        assertThat(plan().voters(3)).containsExactly("n3", "n1");
+        refuse(new Command.AddSegment(2, List.of("n3", "n1")), "has changed");
+        refuse(new Command.AddSegment(3, List.of("n3", "n1")), "has changed");
+    }
+
+    @Test
+    void rebuiltCatalogue_putsALostSegmentWithReplicatedPoolsBackOnTheRing() {
+        accept(new Command.RaiseFeatureLevel(FeatureLevel.LEVEL_6, List.of("n1", "n2", "n3")));
+        accept(new Command.BeginIncarnation(new Incarnation(0, 2, 5, Position.start(0, 1, 9), List.of("n2"), true)));
+
+        accept(new Command.AdoptPools(
+                List.of(
+                        new PoolEntry(
+                                CatalogueFixture.spec("single", "s", "10.0.0.0/24")
+                                        .withReplicas(1),
+                                7,
+                                3),
+                        new PoolEntry(CatalogueFixture.spec("replicated", "s", "10.0.1.0/24"), 8, 4)),
+                9));
+
+        assertThat(plan().ringSegments()).containsExactly(1, 2, 4);
     }
 
     private void accept(Command command) {

@@ -2,6 +2,10 @@ package io.nexus.statemachine.catalogue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.FeatureLevel;
+import java.util.Collections;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,5 +34,29 @@ class PoolPlacementTest {
         for (int segment = 1; segment <= 12; segment++) {
             assertThat(pools[segment]).isBetween(850, 1150);
         }
+    }
+
+    @Test
+    void newPool_takesTheFirstSegmentFromItsHashOnThatHasTheFewestPools() {
+        ClusterPlan old = new ClusterPlan(
+                1,
+                "c",
+                List.of(),
+                3,
+                42,
+                FeatureLevel.formatVersion(FeatureLevel.LEVEL_5),
+                150,
+                Collections.nCopies(4, List.of("n1")));
+        ClusterPlan plan = old.withFeatureLevel(FeatureLevel.LEVEL_6)
+                .withSingleReplicaSegment("n1")
+                .withRingSegment(List.of("n1"));
+
+        assertThat(PoolPlacement.segment(plan, "residential", segment -> 1)).isEqualTo(3);
+        assertThat(PoolPlacement.segment(plan, "residential", segment -> segment == 3 ? 2 : 1))
+                .isEqualTo(5);
+        assertThat(PoolPlacement.segment(plan, "residential", segment -> segment >= 3 ? 2 : 1))
+                .isEqualTo(1);
+        assertThat(PoolPlacement.segment(old, "residential", segment -> segment == 2 ? 9 : 0))
+                .isEqualTo(2);
     }
 }

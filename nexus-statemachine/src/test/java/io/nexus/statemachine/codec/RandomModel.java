@@ -222,7 +222,10 @@ public final class RandomModel {
                         maybe(() -> oneOf(MembershipState.values())));
             case 21 -> new Command.BeginMove(number(), count(), text(), text());
             case 22 -> new Command.AdvanceMove(number(), oneOf(ReplicaMove.Phase.values()), random.nextBoolean());
-            case 23 -> new Command.PreferOwner(number(), count(), text());
+            case 23 ->
+                random.nextBoolean()
+                        ? new Command.PreferOwner(number(), count(), text())
+                        : new Command.AddSegment(number(), List.of(text(), text()));
             case 24 ->
                 switch (random.nextInt(3)) {
                     case 0 -> new Command.ReleaseGateway(count(), text(), 0, Command.ReleaseGateway.UNDIVIDED);

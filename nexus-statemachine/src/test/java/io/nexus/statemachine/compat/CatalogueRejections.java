@@ -195,7 +195,7 @@ final class CatalogueRejections {
 
     /** A recovery is the short way to the limits of single-replica segments and of pool instances. */
     private void rebuiltCatalogue() {
-        int lastSegment = ClusterPlan.streamsMax(script.plan().segmentCount()) - 1;
+        int lastSegment = script.plan().segmentCount() + ClusterPlan.LONE_MAX;
         rebuild(2, List.of(new PoolEntry(pool("last", "10.5.0.0/24").withReplicas(1), 50, lastSegment)), 51);
         script.reject(new Command.CreatePool(pool("b", "10.6.0.0/24").withReplicas(1), List.of("n2")));
         rebuild(3, List.of(), Integer.MAX_VALUE);

@@ -70,6 +70,7 @@ final class CatalogueWorkload {
     void run() {
         apply(new Command.Tick(), new Command.FoundCluster(FIRST_PLAN), new Command.CreatePool(spec(), List.of()));
         apply(new Command.RaiseFeatureLevel(HighestLevels.CLUSTER, List.of("n1", "n2", "n3")));
+        apply(new Command.AddSegment(2, List.of("n3", "n1")));
         traffic();
         apply(new Command.BeginIncarnation(incarnation(0, 2)), new Command.CreatePool(spec(), List.of()));
         apply(new Command.AdoptPools(List.of(new PoolEntry(spec(), 100, 1), recent(pools)), 110));

@@ -60,6 +60,7 @@ final class MembershipRejections {
 
     private void moves() {
         script.reject(new Command.PreferOwner(version() + 1, 1, "n1"));
+        script.reject(new Command.AddSegment(version() + 1, List.of("n1")));
         script.reject(new Command.BeginMove(version() + 1, 2, "n3", "n2"));
         script.reject(new Command.BeginMove(version(), 9, "n3", "n2"));
         script.reject(new Command.BeginMove(version(), 2, "n2", ""));

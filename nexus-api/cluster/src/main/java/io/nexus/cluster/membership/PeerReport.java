@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param endedCredentials the ids of the credentials that the peer knows to be recently revoked or expired
  * @param dropsReports the peer has recently dropped a RADIUS report
  * @param loading the peer is still loading its segments after a start, or is stopping, so it should not lead
+ * @param hasFixedSegments the peer's configuration sets {@code cluster.segments}
  * @param reaches the reach of the peer and of the nodes that answer its heartbeats; empty if its release reports none
  */
 public record PeerReport(
@@ -31,6 +32,7 @@ public record PeerReport(
         Set<Long> endedCredentials,
         boolean dropsReports,
         boolean loading,
+        boolean hasFixedSegments,
         List<NodeReach> reaches) {
 
     /** Returns the peer's own reach. A peer that reports none is assumed to reach every node. */
@@ -95,6 +97,7 @@ public record PeerReport(
                 Set.copyOf(reply.getEndedCredentialsList()),
                 reply.getDropsReports(),
                 reply.getLoading(),
+                reply.getFixedSegments(),
                 reply.getReachList().stream().map(NodeReach::of).toList());
     }
 }

@@ -41,7 +41,8 @@ public final class TopologyMapper {
                 .setSegmentCount(plan.segmentCount())
                 .setHashSeed(plan.hashSeed())
                 .setFormatVersion(plan.formatVersion())
-                .setVirtualNodes(plan.virtualNodes());
+                .setVirtualNodes(plan.virtualNodes())
+                .addAllAddedRingSegments(plan.addedRingSegments());
         plan.nodes().forEach(entry -> message.addNodes(toWire(entry)));
         for (List<String> replicas : plan.votersBySegment()) {
             message.addSeats(SeatList.newBuilder().addAllNodeIds(replicas));
@@ -65,7 +66,8 @@ public final class TopologyMapper {
                 message.getVirtualNodes(),
                 message.getSeatsList().stream()
                         .map(replicas -> List.copyOf(replicas.getNodeIdsList()))
-                        .toList());
+                        .toList(),
+                message.getAddedRingSegmentsList());
         ImmutableSettings.of(plan);
         return plan;
     }

@@ -14,6 +14,7 @@ public final class SamplePeerReports {
             Set<Integer> hosted,
             Map<Integer, PeerReport.Leadership> leaderships,
             Map<Integer, PeerReport.Replica> replicas) {
-        return new PeerReport(nodeId, receivedNanos, hosted, leaderships, replicas, Set.of(), false, false, List.of());
+        return new PeerReport(
+                nodeId, receivedNanos, hosted, leaderships, replicas, Set.of(), false, false, false, List.of());
     }
 }

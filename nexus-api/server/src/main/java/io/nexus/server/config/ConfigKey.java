@@ -45,9 +45,8 @@ public enum ConfigKey {
             "cluster.segments",
             ValueKind.countOrAuto(1, 64),
             "auto",
-            "Number of segments, each a Raft group. Fixed at bootstrap. auto: a new cluster gets one per founding"
-                    + " node, at least 3, and any other node takes its cluster's number. If the cluster will grow,"
-                    + " set its final number of nodes. More segments than nodes cost throughput."),
+            "Number of segments, each a Raft group. auto: at least 3, and one per node as the cluster grows. A number must match the"
+                    + " cluster's, and stops the ring from growing while any node has it. More segments than nodes cost throughput."),
     ELECTION_TIMEOUT(
             "cluster.election_timeout",
             ValueKind.duration("1s", "5s"),

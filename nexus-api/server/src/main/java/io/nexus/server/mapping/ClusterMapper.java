@@ -56,6 +56,7 @@ public final class ClusterMapper {
                     .setSegment(segment.segment())
                     .setArcStart(segment.arcStart())
                     .setArcEnd(segment.arcEnd())
+                    .setSingleReplica(segment.isSingleReplica())
                     .addAllMembers(segment.members())
                     .addAllPools(segment.pools());
             if (segment.leader() != null) {

@@ -214,6 +214,11 @@ public final class MembershipSubsystem implements AutoCloseable {
         handlers.heartbeats().announceDroppedReports(isAnyRecent);
     }
 
+    /** Sets whether heartbeat replies say that this node's configuration fixes the number of segments. */
+    public void announceFixedSegments(boolean isFixed) {
+        handlers.heartbeats().announceFixedSegments(isFixed);
+    }
+
     /** Starts to answer heartbeats. Call it once every component that {@link LocalState} consults exists. */
     public void openToPeers() {
         bootstrap.serve(handlers);

@@ -49,6 +49,7 @@ final class NodeReadiness implements Readiness {
     private final StartupBacklog backlog;
     private final BooleanSupplier forwardsRadius;
     private final BitSet caughtUpOnce = new BitSet();
+    private boolean hasCaughtUp;
     private volatile boolean stopping;
 
     /**
@@ -234,14 +235,17 @@ final class NodeReadiness implements Readiness {
                 : cluster.stalenessMillis(segment) >= 0;
     }
 
+    /** A segment that the ring gains later does not count, because all nodes would stop being ready at the same moment. */
     private synchronized List<Integer> segmentsNotCaughtUp() {
         ClusterPlan topology = cluster.plan();
         topology.groups()
                 .filter(segment -> !caughtUpOnce.get(segment) && isCaughtUp(segment))
                 .forEach(caughtUpOnce::set);
-        return topology.groups()
-                .filter(segment -> !caughtUpOnce.get(segment) && !topology.isSingleReplica(segment))
+        List<Integer> missing = topology.groups()
+                .filter(segment -> !hasCaughtUp && !caughtUpOnce.get(segment) && !topology.isSingleReplica(segment))
                 .boxed()
                 .toList();
+        hasCaughtUp = missing.isEmpty();
+        return missing;
     }
 }

@@ -41,7 +41,7 @@ record NodeSetup(NodeConfig config, String machineName) {
      */
     int expectedSegments(@Nullable ClusterPlan stored) {
         if (stored != null) {
-            return stored.segmentCount();
+            return stored.ringSegments().size();
         }
         return config.cluster().hasAutoSegments()
                 ? ImmutableSettings.defaultSegments(

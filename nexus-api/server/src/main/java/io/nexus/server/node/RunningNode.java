@@ -141,8 +141,9 @@ final class RunningNode implements AutoCloseable {
 
         // The listeners of applied changes must exist before the Raft groups and the feed client, which call them.
         feedMetrics = new FeedMetrics(base.meters());
-        hub = new FeedHub(initialTopology.segmentCount() + 1, store, feedMetrics);
-        base.changes().divideWindow(initialTopology.segmentCount() + 1);
+        hub = new FeedHub(initialTopology.ringSegments().size() + 1, store, feedMetrics);
+        divideWindows(initialTopology);
+        topology.addListener(this::divideWindows);
         PositionWaiters waiters = new PositionWaiters(store, setup.maxSegments());
         repairs = new RepairDispatcher(new RepairDispatcher.Dependencies(
                 this::raft,
@@ -163,6 +164,7 @@ final class RunningNode implements AutoCloseable {
         raft.checkAuthorsBy(base.fence());
         base.searchIndex().pauseUnder(raft::cpuPressure);
         membership.reportEndedCredentials(base.fence()::recentlyEnded);
+        membership.announceFixedSegments(!setup.config().cluster().hasAutoSegments());
         membership.announceDroppedReports(base.droppedReports()::isAnyRecent);
         // A stopping node must get no leadership either. Otherwise the ends of a broken link would hand back those that
         // it gives up.
@@ -181,6 +183,11 @@ final class RunningNode implements AutoCloseable {
         scrubber = newScrubber(progress);
         hub.setCorruptionListener(repairs);
         lookups = newLookups(waiters);
+    }
+
+    private void divideWindows(ClusterPlan plan) {
+        hub.divideWindow(plan.ringSegments().size() + 1);
+        base.changes().divideWindow(plan.ringSegments().size() + 1);
     }
 
     private FeedListener newListeners(PositionWaiters waiters) {
@@ -237,7 +244,9 @@ final class RunningNode implements AutoCloseable {
                         raft.router(),
                         new CommandIds()::next,
                         metrics,
-                        base.pools()::isUnused),
+                        base.pools()::isUnused,
+                        base.pools()::countsBySegment,
+                        !setup.config().cluster().hasAutoSegments()),
                 setup.placement(base.newReplicationFactor()));
     }
 

@@ -107,7 +107,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -292,8 +291,8 @@ final class Services implements AutoCloseable {
     }
 
     private boolean hasAllocations() {
-        return IntStream.rangeClosed(1, gate.cluster().plan().segmentCount())
-                .mapToObj(segment -> base.store().segment(segment).position())
+        return gate.cluster().plan().ringSegments().stream()
+                .map(segment -> base.store().segment(segment).position())
                 .anyMatch(position -> position != null && position.live() > 0);
     }
 

@@ -4307,6 +4307,7 @@ components:
         members: {type: array, items: {type: string}, description: 'Node ids, preferred leader first.'}
         owner: {type: string, description: Node id of the Raft leader.}
         pools: {type: array, items: {type: string}}
+        single_replica: {type: boolean, description: 'The segment hosts single-replica pools, and has one member and no arc.'}
 
     SegmentAudit:
       type: object

@@ -161,6 +161,7 @@ final class RetryProperties {
             "BeginMove",
             "AdvanceMove",
             "PreferOwner",
+            "AddSegment",
             "ChangeNodeAddresses");
 
     @Test

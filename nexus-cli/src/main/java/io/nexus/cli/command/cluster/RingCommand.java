@@ -7,6 +7,7 @@ import io.nexus.api.v1.StatusResponse;
 import io.nexus.cli.command.option.NodeNames;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.common.Plurals;
+import io.nexus.cli.common.RingSegments;
 import io.nexus.cli.output.RingPicture;
 import io.nexus.cli.output.Table;
 import java.util.HashMap;
@@ -75,7 +76,7 @@ public final class RingCommand implements Callable<Integer> {
     }
 
     private static boolean isSingleReplica(HashringResponse ring, RingSegment segment) {
-        return segment.getSegment() > ring.getSegmentCount();
+        return !RingSegments.of(ring).contains(segment.getSegment());
     }
 
     private static Map<String, String> letters(StatusResponse status) {

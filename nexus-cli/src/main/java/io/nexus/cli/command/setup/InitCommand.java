@@ -62,7 +62,8 @@ public final class InitCommand extends DirectoryCommand {
     @Option(
             names = "--segments",
             paramLabel = "COUNT",
-            description = "Number of segments, 1 to 64. Default: one per founding node, at least 3.")
+            description =
+                    "Fixed number of segments, 1 to 64. Default: at least 3, and one per node as the cluster grows.")
     @Nullable
     Integer segments;
 

@@ -129,7 +129,7 @@ public final class NodeReplacementHandler {
 
     private CompletableFuture<ReplaceReply> admit(AutoJoinAdmission admission, NodeEntry node, HelloReply reply) {
         List<String> differences =
-                admission.differences(reply, topology.current().segmentCount());
+                admission.differences(reply, topology.current().ringSegments().size());
         return differences.isEmpty()
                 ? admission.admit(node, deadlineNanos()).thenApply(NodeReplacementHandler::toReply)
                 : refused("node " + node.name() + " is configured differently: " + String.join("; ", differences));

@@ -44,6 +44,7 @@ public final class HeartbeatResponder {
     private final LeaderListener leaderListener;
     private final LeaseClock clock;
     private volatile Supplier<List<Long>> endedCredentials = List::of;
+    private volatile boolean hasFixedSegments;
     private volatile BooleanSupplier dropsReports = () -> false;
     private volatile BooleanSupplier loading = () -> false;
     private volatile Supplier<List<Reach>> reach = List::of;
@@ -92,6 +93,11 @@ public final class HeartbeatResponder {
         dropsReports = isAnyRecent;
     }
 
+    /** Sets whether heartbeat replies say that this node's configuration fixes the number of segments. */
+    public void announceFixedSegments(boolean isFixed) {
+        hasFixedSegments = isFixed;
+    }
+
     /** Sets the source from which heartbeat replies tell which ports this node and its peers cannot call. */
     public void announceReach(Supplier<List<Reach>> source) {
         reach = source;
@@ -126,7 +132,9 @@ public final class HeartbeatResponder {
                     .setLeaseClockMs(clock.publishedMillis())
                     .setSteppedToMs(clock.steppedToMillis());
             reply.addAllEndedCredentials(endedCredentials.get()).addAllReach(reach.get());
-            reply.setDropsReports(dropsReports.getAsBoolean()).setLoading(loading.getAsBoolean());
+            reply.setDropsReports(dropsReports.getAsBoolean())
+                    .setLoading(loading.getAsBoolean())
+                    .setFixedSegments(hasFixedSegments);
             topology.current().groups().forEach(segment -> addSegmentReport(segment, request.getFrom(), reply));
         }
         return reply.build();

@@ -2,8 +2,10 @@ package io.nexus.cluster.membership.identity;
 
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.nexus.cluster.common.DurableFile;
 import io.nexus.cluster.common.FileContent;
 import io.nexus.cluster.common.UnreadableFileException;
@@ -17,6 +19,9 @@ import java.util.Optional;
  * Reads and atomically replaces {@code node.json}: a crash leaves either the old or the new content. Blocks on disk.
  */
 public final class IdentityFile {
+    /** The file omits this field while it is empty, because a node can return to an older release until its upgrade is finalized. */
+    private static final String ADDED_RING_SEGMENTS = "addedRingSegments";
+
     private final ObjectMapper json = new ObjectMapper()
             .enable(SerializationFeature.INDENT_OUTPUT)
             .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
@@ -29,7 +34,11 @@ public final class IdentityFile {
 
     public Optional<StoredIdentity> read() {
         try {
-            return Optional.of(json.readValue(FileContent.read(path), StoredIdentity.class));
+            JsonNode content = json.readValue(FileContent.read(path), JsonNode.class);
+            if (content.get("plan") instanceof ObjectNode plan && !plan.has(ADDED_RING_SEGMENTS)) {
+                plan.putArray(ADDED_RING_SEGMENTS);
+            }
+            return Optional.of(json.treeToValue(content, StoredIdentity.class));
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (JacksonException e) {
@@ -51,7 +60,12 @@ public final class IdentityFile {
     /** Returns once the content is durable. */
     void write(StoredIdentity identity) {
         try {
-            DurableFile.replace(path, json.writeValueAsBytes(identity));
+            JsonNode content = json.valueToTree(identity);
+            if (content.get("plan") instanceof ObjectNode plan
+                    && plan.path(ADDED_RING_SEGMENTS).isEmpty()) {
+                plan.remove(ADDED_RING_SEGMENTS);
+            }
+            DurableFile.replace(path, json.writeValueAsBytes(content));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write " + path, e);
         }

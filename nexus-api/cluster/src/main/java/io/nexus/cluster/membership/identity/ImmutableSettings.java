@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings that are fixed when a cluster is bootstrapped.
+ * The settings that are fixed when a cluster is bootstrapped. Only a segment count that no node has configured can grow.
  *
  * @param clusterId a UUID; null to generate one at bootstrap
  * @param segmentCount 1 to 64, or {@link #AUTO_SEGMENTS}
@@ -42,7 +42,7 @@ public record ImmutableSettings(
         int format = FeatureLevel.isSupported(plan.featureLevel()) ? FORMAT_VERSION : plan.formatVersion();
         return new ImmutableSettings(
                 plan.clusterId(),
-                requireSegmentCount(plan.segmentCount()),
+                requireSegmentCount(plan.ringSegments().size()),
                 plan.hashSeed(),
                 format,
                 plan.virtualNodes());

@@ -42,8 +42,7 @@ final class MoveSelector {
         }
         boolean allHealthy = snapshot.replicated()
                 .filter(segment -> snapshot.changes().moveOf(segment) == null)
-                .allMatch(segment ->
-                        snapshot.assignedNodes(segment).stream().allMatch(node -> snapshot.serves(node, segment)));
+                .allMatch(snapshot::isServedByAllVoters);
         Optional<MembershipCommand> move = snapshot.segments()
                 .filter(segment -> snapshot.changes().moveOf(segment) == null)
                 .filter(segment -> snapshot.membersOf(segment) != null) // a move needs a leader

@@ -25,9 +25,16 @@ final class PlacementObserver {
     private final ClusterView view;
     private final PeerReports reports;
     private final PlacementBackoff backoff;
+    private final boolean hasFixedSegments;
     private final Map<String, Long> unreachableSinceNanos = new HashMap<>();
 
-    PlacementObserver(LocalState self, ClusterView view, PeerReports reports, PlacementBackoff backoff) {
+    PlacementObserver(
+            LocalState self,
+            ClusterView view,
+            PeerReports reports,
+            PlacementBackoff backoff,
+            boolean hasFixedSegments) {
+        this.hasFixedSegments = hasFixedSegments;
         this.self = self;
         this.view = view;
         this.reports = reports;
@@ -35,7 +42,7 @@ final class PlacementObserver {
     }
 
     /** Reads the changes before the topology. A topology that is newer than the changes can only delay a step. */
-    PlacementSnapshot snapshot() {
+    PlacementSnapshot snapshot(Map<Integer, Integer> poolCounts) {
         ClusterChanges changes = view.changes();
         ClusterPlan plan = view.plan();
         long now = self.nanos().getAsLong();
@@ -52,7 +59,7 @@ final class PlacementObserver {
                 members.put(segment, configuration);
             }
         }
-        return new PlacementSnapshot(plan, changes, nodes, members, backoff.update(changes, members, now));
+        return new PlacementSnapshot(plan, changes, nodes, members, backoff.update(changes, members, now), poolCounts);
     }
 
     private NodeView observePeer(String node, long now) {
@@ -74,7 +81,8 @@ final class PlacementObserver {
                 state,
                 TimeUnit.NANOSECONDS.toMillis(unreachableNanos),
                 report == null ? Set.of() : report.hosted(),
-                replicaSeqs);
+                replicaSeqs,
+                report == null || report.hasFixedSegments());
     }
 
     private NodeView observeSelf(ClusterPlan plan) {
@@ -90,7 +98,7 @@ final class PlacementObserver {
                 replicaSeqs.put(segment, position.seq());
             }
         }
-        return new NodeView(State.UP, 0, hosted, replicaSeqs);
+        return new NodeView(State.UP, 0, hosted, replicaSeqs, hasFixedSegments);
     }
 
     /**

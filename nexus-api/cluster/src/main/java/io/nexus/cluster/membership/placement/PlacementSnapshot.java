@@ -17,13 +17,15 @@ import org.jspecify.annotations.Nullable;
  * @param nodes the state of every cluster member, by node id
  * @param members the Raft configuration of each segment according to its leader; absent while no leader is known
  * @param excluded the nodes that {@link PlacementBackoff} currently excludes
+ * @param poolCounts the number of pools in each segment that has any
  */
 record PlacementSnapshot(
         ClusterPlan plan,
         ClusterChanges changes,
         Map<String, NodeView> nodes,
         Map<Integer, Set<String>> members,
-        Set<String> excluded) {
+        Set<String> excluded,
+        Map<Integer, Integer> poolCounts) {
 
     /**
      * The observed state of one node.
@@ -31,9 +33,15 @@ record PlacementSnapshot(
      * @param unreachableMillis the time since the node was last UP; 0 while it is UP
      * @param hosted the segments whose Raft group runs on the node
      * @param replicaSeqs the sequence number of each usable replica on the node, by segment
+     * @param hasFixedSegments the node's configuration sets {@code cluster.segments}, or the node has not said so yet
      */
-    record NodeView(State state, long unreachableMillis, Set<Integer> hosted, Map<Integer, Long> replicaSeqs) {
-        static final NodeView UNKNOWN = new NodeView(State.SUSPECT, 0, Set.of(), Map.of());
+    record NodeView(
+            State state,
+            long unreachableMillis,
+            Set<Integer> hosted,
+            Map<Integer, Long> replicaSeqs,
+            boolean hasFixedSegments) {
+        static final NodeView UNKNOWN = new NodeView(State.SUSPECT, 0, Set.of(), Map.of(), true);
 
         boolean up() {
             return state == State.UP;
@@ -89,6 +97,10 @@ record PlacementSnapshot(
     boolean serves(String nodeId, int segment) {
         NodeView node = node(nodeId);
         return node.up() && node.hosted().contains(segment) && node.hasReplica(segment);
+    }
+
+    boolean isServedByAllVoters(int segment) {
+        return assignedNodes(segment).stream().allMatch(node -> serves(node, segment));
     }
 
     String name(String nodeId) {

@@ -15,20 +15,21 @@ import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ReplicaMove;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Drives replica placement. Every node evaluates the cluster four times a second to report degradation, but only the
- * leader of the meta group proposes commands: to begin a replica move, to end one of its phases, or to complete a
+ * leader of the meta group proposes commands: to add a segment, to begin a replica move, to end one of its phases, or to complete a
  * node's join or departure.
  *
  * <p>All progress is recorded in the meta group's log, and nodes act on what they read there, so a new leader continues
@@ -61,6 +62,8 @@ public final class Rebalancer implements AutoCloseable {
      * @param router submits commands to the meta group
      * @param ids generates command ids
      * @param isUnused tells whether a segment has neither pools nor bindings of pool groups
+     * @param poolCounts supplies the number of pools in each segment
+     * @param hasFixedSegments this node's configuration sets {@code cluster.segments}
      */
     public record Dependencies(
             LocalState self,
@@ -69,7 +72,9 @@ public final class Rebalancer implements AutoCloseable {
             CommandRouter router,
             LongSupplier ids,
             PlacementMetrics metrics,
-            IntPredicate isUnused) {}
+            IntPredicate isUnused,
+            Supplier<Map<Integer, Integer>> poolCounts,
+            boolean hasFixedSegments) {}
 
     public Rebalancer(Dependencies dependencies, PlacementSettings settings) {
         this.dependencies = dependencies;
@@ -87,7 +92,8 @@ public final class Rebalancer implements AutoCloseable {
                 dependencies.self,
                 dependencies.view,
                 dependencies.reports,
-                new PlacementBackoff(targetPlacement.settings().rebalanceDelay()));
+                new PlacementBackoff(targetPlacement.settings().rebalanceDelay()),
+                dependencies.hasFixedSegments);
         ScheduledFuture<?> unused = thread.scheduleWithFixedDelay(
                 this::pollAndLogFailure, POLL_INTERVAL_MILLIS, POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -111,7 +117,7 @@ public final class Rebalancer implements AutoCloseable {
         if (currentObserver == null) {
             return;
         }
-        PlacementSnapshot snapshot = currentObserver.snapshot();
+        PlacementSnapshot snapshot = currentObserver.snapshot(dependencies.poolCounts.get());
         degraded = Degradation.of(snapshot, targetPlacement, dependencies.isUnused, dependencies.view::hasBrokenLinkTo);
         boolean leads = dependencies.self.groups().group(META_SEGMENT).leaderReady();
         if (!leads
@@ -120,9 +126,12 @@ public final class Rebalancer implements AutoCloseable {
                 || !snapshot.plan().names(dependencies.self.selfId())) {
             return;
         }
-        Optional<MembershipCommand> next = progress.next(snapshot);
-        next = next.isPresent() ? next : moveSelector.choose(snapshot);
-        next.ifPresent(command -> propose(snapshot.changes(), command));
+        // A new segment comes before the moves, because it gives a new node some of the replicas that would otherwise
+        // move there.
+        progress.next(snapshot)
+                .or(() -> new RingGrowth(targetPlacement).next(snapshot))
+                .or(() -> moveSelector.choose(snapshot))
+                .ifPresent(command -> propose(snapshot.changes(), command));
     }
 
     private void propose(ClusterChanges before, MembershipCommand command) {

@@ -2,7 +2,6 @@ package io.nexus.cluster.membership.placement;
 
 import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -15,20 +14,13 @@ import java.util.Optional;
 final class SingleReplicaTargets {
     private SingleReplicaTargets() {}
 
-    /**
-     * Appends the targets of the single-replica segments.
-     *
-     * @param ringAssignments the target assignments of the meta group and of the segments on the hash ring
-     */
-    static List<List<String>> addTo(List<List<String>> ringAssignments, PlacementSnapshot snapshot) {
-        if (snapshot.plan().groupCount() == ringAssignments.size()) {
-            return ringAssignments;
-        }
-        List<List<String>> all = new ArrayList<>(ringAssignments);
-        for (int segment = ringAssignments.size(); segment < snapshot.plan().groupCount(); segment++) {
-            all.add(targetOf(snapshot, segment));
-        }
-        return all;
+    /** Returns the assignments of all Raft groups with the targets of the single-replica segments in their places. */
+    static List<List<String>> applyTo(List<List<String>> assignments, PlacementSnapshot snapshot) {
+        return snapshot.segments()
+                .mapToObj(segment -> snapshot.plan().isSingleReplica(segment)
+                        ? targetOf(snapshot, segment)
+                        : assignments.get(segment))
+                .toList();
     }
 
     private static List<String> targetOf(PlacementSnapshot snapshot, int segment) {

@@ -44,6 +44,9 @@ public final class LeaderBalancer {
     /** A node with many Raft groups exceeds that limit, so that it can give them all up in this many rounds. */
     private static final int MAX_ROUNDS = 4;
 
+    /** Each election adds an entry to the log, so this also ends the early transfers of a Raft group if they keep failing. */
+    private static final int NEW_GROUP_ENTRIES = 8;
+
     private static final long TRANSFER_RETRY_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final long MAX_LINK_RETRY_NANOS = TimeUnit.MINUTES.toNanos(5);
 
@@ -57,6 +60,7 @@ public final class LeaderBalancer {
     private final Map<String, Long> aliveSinceNanos = new HashMap<>();
     private final Map<Integer, Long> nextBalanceNanos = new HashMap<>();
     private final Map<Integer, Long> installingSinceNanos = new HashMap<>();
+    private final Map<Integer, Long> nextNewNanos = new HashMap<>();
     private final Map<Integer, Long> nextDrainNanos = new HashMap<>();
     private final Map<Integer, LinkTransfer> linkTransfers = new HashMap<>();
     private final Map<Integer, Long> previousLastIndexes = new HashMap<>();
@@ -105,6 +109,7 @@ public final class LeaderBalancer {
             groups.hosted().forEach(group -> transferIfInstalling(group, nowNanos));
             transferIfIneligible(nowNanos);
             transferIfPoorlyConnected(nowNanos);
+            groups.hosted().forEach(group -> transferIfNew(group, nowNanos));
         }
         if (stopping
                 || !connectivity.get().isStable()
@@ -162,6 +167,23 @@ public final class LeaderBalancer {
         if (nowNanos - since > MAX_INSTALLING_LEADER_NANOS && chooseTarget(group) != null) {
             installingSinceNanos.put(group.segment(), nowNanos + TRANSFER_RETRY_NANOS);
             transferAway(group, "Transferring leadership because this replica is still installing the segment");
+        }
+    }
+
+    /** Any voter can win the first election of an added segment. A transfer disturbs nobody before the segment has pools, so it need not wait. */
+    private void transferIfNew(HostedGroup group, long nowNanos) {
+        ClusterPlan current = topology.get();
+        String preferred = preferredLeader(group.segment());
+        if (current != null
+                && preferred != null
+                && current.isAdded(group.segment())
+                && group.isLeaderReady()
+                && group.lastLogIndex() < NEW_GROUP_ENTRIES
+                && nowNanos - nextNewNanos.getOrDefault(group.segment(), nowNanos) >= 0
+                && mayLead.test(preferred)
+                && group.followersRespondingWithin(RESPONSIVE_FOLLOWER_WINDOW).contains(preferred)) {
+            nextNewNanos.put(group.segment(), nowNanos + TRANSFER_RETRY_NANOS);
+            transferTo(preferred, group, "Transferring the leadership of a new segment to its preferred leader");
         }
     }
 

@@ -80,7 +80,7 @@ public final class FeedClient implements ReplicaStates, AutoCloseable {
     }
 
     /**
-     * Starts the threads. The caller chooses which of the hash ring's segments to {@link #follow}. Single-replica
+     * Starts the threads. The caller chooses which of the first segments to {@link #follow}. Added
      * segments are discovered and followed automatically.
      */
     public synchronized void start() {

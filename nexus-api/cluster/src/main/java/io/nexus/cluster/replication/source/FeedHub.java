@@ -53,8 +53,17 @@ public final class FeedHub implements FeedListener {
         this.metrics = metrics;
         SpareBytes spare = new SpareBytes(SPARE_BYTES);
         for (int i = 0; i < ClusterPlan.streamsMax(streams - 1); i++) {
-            publishers.add(new FeedPublisher(Math.min(FeedRing.DEFAULT_BYTES, WINDOW_BYTES / streams), spare));
+            publishers.add(new FeedPublisher(share(streams), spare));
         }
+    }
+
+    /** Shares the window anew, because the ring has grown. */
+    public void divideWindow(int streams) {
+        publishers.forEach(publisher -> publisher.setMaxBytes(share(streams)));
+    }
+
+    private static long share(int streams) {
+        return Math.min(FeedRing.DEFAULT_BYTES, WINDOW_BYTES / streams);
     }
 
     /** Registers the gauge for the number of stored allocations. */

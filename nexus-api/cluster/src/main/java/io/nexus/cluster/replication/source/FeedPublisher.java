@@ -33,6 +33,10 @@ final class FeedPublisher {
         ring = new FeedRing(bytesMax, FeedRing.DEFAULT_STEPS, spare);
     }
 
+    void setMaxBytes(long bytesMax) {
+        ring.setMaxBytes(bytesMax);
+    }
+
     void append(Step step, long nowNanos) {
         synchronized (committedSeq) {
             int slot = (int) (step.seq() % HISTORY_SIZE);

@@ -21,6 +21,7 @@ import io.nexus.statemachine.engine.MapRows;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.Family;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Incarnation;
 import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
@@ -59,6 +60,8 @@ final class MoveWorld {
     private final Set<String> dead = new TreeSet<>();
     private final Set<String> unreached = new TreeSet<>();
     private final Set<String> shutOut = new TreeSet<>();
+    private final Set<String> fixed = new TreeSet<>();
+    private final Map<Integer, Integer> poolCounts = new TreeMap<>();
     private final TargetPlacement wanted =
             new TargetPlacement(new PlacementSettings(ReplicationFactor.fixed(MEMBERS), DELAY));
     private final List<PlacementSnapshot> sights = new ArrayList<>();
@@ -74,11 +77,6 @@ final class MoveWorld {
                 HashRing.of(7, 150, memberList.stream().map(NodeEntry::nodeId).toList());
         List<List<String>> replicaSets = RingPlanner.assign(ring, segments, MEMBERS);
         decide(new Command.FoundCluster(new ClusterPlan(1, "c", memberList, segments, 7, 1, 150, replicaSets)));
-        for (int segment = 0; segment <= segments; segment++) {
-            int of = segment;
-            members.put(segment, new TreeSet<>(replicaSets.get(segment)));
-            replicaSets.get(segment).forEach(node -> hosted.get(node).add(of));
-        }
     }
 
     private NodeEntry entry() {
@@ -90,6 +88,10 @@ final class MoveWorld {
     Outcome decide(Command command) {
         Applied applied = engine.apply(new Batch(1, List.of(new Envelope(1, command))), 1, ++seq);
         rows.commit(applied.updates());
+        plan().groups().filter(segment -> !members.containsKey(segment)).forEach(segment -> {
+            members.put(segment, new TreeSet<>(plan().voters(segment)));
+            plan().voters(segment).forEach(founder -> hosted.get(founder).add(segment));
+        });
         ClusterChanges changes = changes();
         assertThat(changes.moves()).hasSizeLessThanOrEqualTo(ClusterChanges.MOVES_MAX);
         assertThat(changes.moves().stream().map(ReplicaMove::segment)).doesNotHaveDuplicates();
@@ -165,19 +167,42 @@ final class MoveWorld {
 
     /** A pool with one replica; the first one on a node makes a segment there. */
     Outcome lonePool() {
-        int before = plan().groupCount();
+        return decide(new Command.CreatePool(nextSpec().withReplicas(1), List.of()));
+    }
+
+    void finalizeUpgrade() {
+        decide(new Command.RaiseFeatureLevel(FeatureLevel.HIGHEST, List.copyOf(hosted.keySet())));
+    }
+
+    /** The node's configuration sets cluster.segments. */
+    void fixSegments(String node) {
+        fixed.add(node);
+    }
+
+    /** Creates a replicated pool, and returns its segment. */
+    int pool() {
+        int segment = ((Outcome.Accepted) decide(new Command.CreatePool(nextSpec(), List.of())))
+                .pool()
+                .segment();
+        poolCounts.merge(segment, 1, Integer::sum);
+        return segment;
+    }
+
+    /** Returns the number of replicated pools of which each node is the preferred leader. */
+    List<Integer> ledPools() {
+        ClusterPlan plan = plan();
+        return plan.nodes().stream()
+                .map(node -> plan.ringSegments().stream()
+                        .filter(segment -> plan.voters(segment).get(0).equals(node.nodeId()))
+                        .mapToInt(segment -> poolCounts.getOrDefault(segment, 0))
+                        .sum())
+                .toList();
+    }
+
+    private PoolSpec nextSpec() {
         int number = made++;
         Prefix cidr = Prefix.masked(Family.IPV4, 0, (long) number << 8, 24);
-        PoolSpec spec =
-                new PoolSpecBuilder("p" + number, "s", cidr, 32, null, List.of(), List.of(), 0, Map.of()).build();
-        Outcome outcome = decide(new Command.CreatePool(spec.withReplicas(1), List.of()));
-        ClusterPlan plan = plan();
-        if (plan.groupCount() > before) {
-            String founder = plan.votersBySegment().get(before).get(0);
-            members.put(before, new TreeSet<>(Set.of(founder)));
-            hosted.get(founder).add(before);
-        }
-        return outcome;
+        return new PoolSpecBuilder("p" + number, "s", cidr, 32, null, List.of(), List.of(), 0, Map.of()).build();
     }
 
     Set<String> dead() {
@@ -200,6 +225,7 @@ final class MoveWorld {
 
     private void propose(PlacementSnapshot sight) {
         Optional<? extends Command> command = new ProgressEvaluator(wanted).next(sight);
+        command = command.isPresent() ? command : new RingGrowth(wanted).next(sight);
         command = command.isPresent() ? command : new MoveSelector(wanted).choose(sight);
         command.ifPresent(this::decide);
     }
@@ -262,11 +288,12 @@ final class MoveWorld {
                             lives ? State.UP : State.DOWN,
                             lives ? 0 : DELAY.toMillis() + 1,
                             Set.copyOf(hosted.get(node)),
-                            copies));
+                            copies,
+                            fixed.contains(node)));
         }
         Map<Integer, Set<String>> said = new HashMap<>();
         members.forEach((segment, group) -> said.put(segment, Set.copyOf(group)));
-        return new PlacementSnapshot(plan, changes(), nodes, said, Set.copyOf(shutOut));
+        return new PlacementSnapshot(plan, changes(), nodes, said, Set.copyOf(shutOut), Map.copyOf(poolCounts));
     }
 
     /** Nothing is left to do, and the plan, the groups and the ring agree. */
@@ -274,6 +301,7 @@ final class MoveWorld {
         PlacementSnapshot sight = sight();
         return sight.changes().moves().isEmpty()
                 && new ProgressEvaluator(wanted).next(sight).isEmpty()
+                && new RingGrowth(wanted).next(sight).isEmpty()
                 && new MoveSelector(wanted).choose(sight).isEmpty()
                 && sight.segments()
                         .allMatch(segment ->

@@ -94,7 +94,7 @@ final class NextMoveTest {
     void lostMajority_doesNotCallARunningNodeDown() {
         silent("b", 1_000);
         silent("c", 1_000);
-        nodes.put("a", new NodeView(State.UP, 0, Set.of(0, 1), Map.of()));
+        nodes.put("a", new NodeView(State.UP, 0, Set.of(0, 1), Map.of(), false));
         members.clear();
         assertThat(degraded().warnings())
                 .singleElement()
@@ -114,7 +114,7 @@ final class NextMoveTest {
     @Test
     void segmentWithALeader_hasItsMajority_whateverItsCopiesAreLike() {
         silent("b", 1_000);
-        nodes.put("c", new NodeView(State.UP, 0, Set.of(0, 1), Map.of(0, 5_000L)));
+        nodes.put("c", new NodeView(State.UP, 0, Set.of(0, 1), Map.of(0, 5_000L), false));
         assertThat(degraded().segments()).containsExactly(0, 1);
         assertThat(degraded().warnings())
                 .extracting(Warning::message)
@@ -171,7 +171,7 @@ final class NextMoveTest {
     @Test
     void joiningNode_isActiveWhenItsCopiesAreLevel() {
         changes = changes.with("d", MembershipState.JOINING);
-        nodes.put("d", new NodeView(State.UP, 0, Set.of(), Map.of(0, 5_000L)));
+        nodes.put("d", new NodeView(State.UP, 0, Set.of(), Map.of(0, 5_000L), false));
         assertThat(progress()).isEmpty();
         up("d");
         assertThat(progress()).contains(new MarkNode("d", MembershipState.JOINING, MembershipState.ACTIVE));
@@ -257,7 +257,7 @@ final class NextMoveTest {
     }
 
     private PlacementSnapshot sight() {
-        return new PlacementSnapshot(plan, changes, nodes, members, shutOut);
+        return new PlacementSnapshot(plan, changes, nodes, members, shutOut, Map.of());
     }
 
     private void up(String node, int... hosted) {
@@ -265,12 +265,12 @@ final class NextMoveTest {
         for (int segment : hosted) {
             groups.add(segment);
         }
-        nodes.put(node, new NodeView(State.UP, 0, groups, Map.of(0, 5_000L, 1, 5_000L)));
+        nodes.put(node, new NodeView(State.UP, 0, groups, Map.of(0, 5_000L, 1, 5_000L), false));
     }
 
     private void silent(String node, long millis) {
         NodeView seen = nodes.get(node);
-        nodes.put(node, new NodeView(State.DOWN, millis, seen.hosted(), seen.replicaSeqs()));
+        nodes.put(node, new NodeView(State.DOWN, millis, seen.hosted(), seen.replicaSeqs(), false));
     }
 
     private static ClusterPlan plan(String... names) {

@@ -6,12 +6,15 @@ import io.nexus.cluster.membership.ring.ReplicationFactor;
 import io.nexus.cluster.membership.ring.RingPlanner;
 import io.nexus.crdt.BaseSeed;
 import io.nexus.statemachine.model.ClusterChanges;
+import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.MembershipState;
 import io.nexus.statemachine.model.NodeEntry;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -20,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * -Dseed=}.
  */
 final class PlacementProperties {
-    private static final int WORLDS = 25;
+    private static final int WORLDS = Integer.getInteger("nexus.seeds", 60);
     private static final int STEPS_MAX = 6_000;
 
     private final long seed = Long.getLong("seed", BaseSeed.get());
@@ -159,10 +162,78 @@ final class PlacementProperties {
                 });
     }
 
+    @Test
+    void clusterThatGrowsToFiveNodes_leadsFifteenPoolsThreeEach() {
+        MoveWorld cluster = new MoveWorld(random, 1, 3);
+        cluster.finalizeUpgrade();
+        IntStream.range(0, 6).forEach(each -> cluster.pool());
+        cluster.lonePool();
+
+        grow(cluster, 4);
+        IntStream.range(0, 9).forEach(each -> cluster.pool());
+        settle(cluster);
+
+        assertThat(cluster.plan().ringSegments()).containsExactly(1, 2, 3, 5, 6);
+        assertThat(cluster.ledPools()).as(note()).containsExactly(3, 3, 3, 3, 3);
+        assertBalanced(cluster);
+    }
+
+    @Test
+    void ring_growsOnlyAfterTheUpgrade_andWhileEveryNodeIsUp() {
+        MoveWorld cluster = new MoveWorld(random, 3, 3);
+        grow(cluster, 2);
+        assertThat(cluster.plan().ringSegments()).hasSize(3);
+
+        cluster.die("n1");
+        cluster.finalizeUpgrade();
+        settle(cluster);
+        assertThat(cluster.plan().ringSegments()).hasSize(3);
+
+        cluster.comeBack("n1");
+        settle(cluster);
+        assertThat(cluster.plan().ringSegments()).hasSize(5);
+        cluster.leave("n1");
+        settle(cluster);
+        assertThat(cluster.plan().ringSegments()).hasSize(5);
+    }
+
+    @Test
+    void ring_keepsItsSize_ifOneNodeConfiguresIt() {
+        MoveWorld cluster = new MoveWorld(random, 3, 3);
+        cluster.finalizeUpgrade();
+        cluster.fixSegments("n2");
+
+        grow(cluster, 2);
+
+        assertThat(cluster.plan().ringSegments()).hasSize(3);
+    }
+
+    @Test
+    void leaders_areBalancedByTheirPools_ifSegmentsOutnumberTheNodes() {
+        MoveWorld cluster = new MoveWorld(random, 2, 3);
+        cluster.finalizeUpgrade();
+        IntStream.range(0, 12).forEach(each -> cluster.pool());
+        grow(cluster, 4);
+        List.of("n0", "n1", cluster.plan().nodes().get(5).nodeId()).forEach(cluster::leave);
+        settle(cluster);
+
+        assertThat(cluster.plan().ringSegments()).hasSize(6);
+        assertThat(cluster.ledPools()).as(note()).containsExactly(4, 4, 4);
+    }
+
+    private void grow(MoveWorld cluster, int nodes) {
+        for (int node = 0; node < nodes; node++) {
+            cluster.join();
+            settle(cluster);
+        }
+    }
+
     private void happens(MoveWorld cluster) {
         List<NodeEntry> nodes = cluster.plan().nodes();
         String node = nodes.get(random.nextInt(nodes.size())).nodeId();
-        switch (random.nextInt(7)) {
+        switch (random.nextInt(9)) {
+            case 7 -> cluster.finalizeUpgrade();
+            case 8 -> IntStream.range(0, random.nextInt(12)).forEach(each -> cluster.pool());
             case 6 -> cluster.lonePool();
             case 0, 1 -> cluster.join();
             case 2 -> cluster.leave(node);
@@ -197,11 +268,15 @@ final class PlacementProperties {
                 .filter(entry ->
                         cluster.changes().membershipState(entry.nodeId()).keepsReplicas())
                 .forEach(entry -> loads.put(entry.nodeId(), 0));
-        List<List<String>> replicaSets = cluster.plan().votersBySegment();
-        List<List<String>> ring = replicaSets.subList(1, cluster.plan().segmentCount() + 1);
+        ClusterPlan plan = cluster.plan();
+        List<List<String>> replicaSets = plan.votersBySegment();
+        List<List<String>> ring = plan.ringSegments().stream().map(plan::voters).toList();
         ring.forEach(group -> group.forEach(node -> loads.merge(node, 1, Integer::sum)));
         assertThat(ring).as(note()).allMatch(group -> group.size() == Math.min(MoveWorld.MEMBERS, loads.size()));
-        assertThat(replicaSets.subList(ring.size() + 1, replicaSets.size()))
+        if (plan.featureLevel() >= FeatureLevel.LEVEL_6) {
+            assertThat(ring).as(note()).hasSizeGreaterThanOrEqualTo(loads.size());
+        }
+        assertThat(plan.segments().filter(plan::isSingleReplica).mapToObj(plan::voters))
                 .as(note())
                 .allMatch(group -> group.size() == 1 && loads.containsKey(group.get(0)));
         assertThat(replicaSets.get(0)).as(note()).hasSize(RingPlanner.metaVoters(loads.size()));

@@ -5,6 +5,7 @@ import io.nexus.cluster.common.concurrent.Threads;
 import io.nexus.cluster.membership.PeerReport;
 import io.nexus.cluster.membership.TopologyTracker;
 import io.nexus.cluster.metrics.Meters;
+import io.nexus.cluster.raft.RaftGroupView.GroupState;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.Incarnation;
@@ -165,14 +166,15 @@ public final class IncarnationReconciler implements AutoCloseable {
         return assigned ? () -> recordAfter(segment, decided, context.control().createEmpty(segment)) : null;
     }
 
-    /**
-     * True once the first Raft group of a single-replica segment has committed its first entry, which holds its
-     * configuration.
-     */
+    /** True once the first Raft group of an added segment has committed its first entry, which holds its configuration, or has another leader. */
     private boolean isBootstrapped(int segment) {
+        GroupState group = context.groups().group(segment);
         return shouldBootstrap(segment)
                 && context.incarnations().of(segment) == null
-                && context.groups().group(segment).leaderReady();
+                && (group.leaderReady()
+                        || (group.hosted()
+                                && group.leaderId() != null
+                                && !context.selfId().equals(group.leaderId())));
     }
 
     /**
@@ -192,32 +194,33 @@ public final class IncarnationReconciler implements AutoCloseable {
     public @Nullable List<NodeEntry> initialMembers(int segment) {
         Incarnation known = context.incarnations().of(segment);
         if (known == null && shouldBootstrap(segment)) {
-            return topology.current().nodes().stream()
-                    .filter(node -> node.nodeId().equals(context.selfId()))
-                    .toList();
+            return entries(context.incarnations().founders(segment));
         }
         if (known == null
                 || !known.members().contains(context.selfId())
                 || context.files().isGroupCreated(segment, known.number())) {
             return null;
         }
+        return entries(known.members());
+    }
+
+    /** Returns null if one of the nodes is no longer a member, because all replicas must start with the same configuration. */
+    private @Nullable List<NodeEntry> entries(List<String> nodeIds) {
         ClusterPlan plan = topology.current();
-        List<NodeEntry> initialMembers = known.members().stream()
-                .flatMap(member ->
-                        plan.nodes().stream().filter(node -> node.nodeId().equals(member)))
-                .toList();
-        return initialMembers.size() == known.members().size() ? initialMembers : null;
+        List<NodeEntry> entries =
+                nodeIds.stream().flatMap(id -> plan.node(id).stream()).toList();
+        return entries.size() == nodeIds.size() ? entries : null;
     }
 
     /**
-     * True if this node must bootstrap a single-replica segment. Only the node chosen for the segment's first pool does
+     * True if this node must bootstrap an added segment. Only the segment's first voters do
      * so, and only once. A node that took over the replica assignment, or lost the Raft group's files, would otherwise
      * start a second, empty history.
      */
     private boolean shouldBootstrap(int segment) {
-        return topology.current().isSingleReplica(segment)
+        return topology.current().isAdded(segment)
                 && !context.files().isBootstrapped(segment)
-                && context.selfId().equals(context.incarnations().bootstrapNode(segment));
+                && context.incarnations().founders(segment).contains(context.selfId());
     }
 
     /** Records that the Raft group was created with the members from {@link #initialMembers}. Blocks on disk. */

@@ -12,6 +12,7 @@ import io.nexus.statemachine.storage.SegmentStore;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -66,13 +67,10 @@ public final class Incarnations {
                 && PlanCodec.decode(ByteBuffer.wrap(plan)).voters(META_SEGMENT).contains(nodeId);
     }
 
-    /**
-     * Returns the id of the node that bootstraps a single-replica segment, or null for other segments. Blocks on disk.
-     */
-    @Nullable
-    String bootstrapNode(int segment) {
+    /** Returns the ids of the nodes that bootstrap an added segment, or none for other segments. Blocks on disk. */
+    List<String> founders(int segment) {
         byte[] row = catalogue.get(CatalogueKeys.founder(segment));
-        return row == null ? null : new String(row, StandardCharsets.UTF_8);
+        return row == null ? List.of() : List.of(new String(row, StandardCharsets.UTF_8).split(",", -1));
     }
 
     private Map<Integer, Incarnation> read() {

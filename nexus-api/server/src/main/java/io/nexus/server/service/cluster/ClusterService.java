@@ -129,7 +129,7 @@ public final class ClusterService {
     /**
      * The hash ring.
      *
-     * @param segments in numeric order: the ring's segments, then the single-replica segments
+     * @param segments the ring's segments and the single-replica segments, in numeric order
      */
     public record Hashring(long version, int virtualNodes, int segmentCount, List<RingSegment> segments) {}
 
@@ -146,7 +146,8 @@ public final class ClusterService {
             long arcEnd,
             List<String> members,
             @Nullable String leader,
-            List<String> pools) {}
+            List<String> pools,
+            boolean isSingleReplica) {}
 
     public Readiness readiness() {
         return sources.readiness();
@@ -191,19 +192,21 @@ public final class ClusterService {
     public Hashring hashring(Scope scope) {
         ClusterPlan topology = sources.cluster().plan();
         List<PoolEntry> pools = poolsIn(scope);
-        SegmentArcs arcs = new SegmentArcs(topology.segmentCount());
+        List<Integer> ring = topology.ringSegments();
+        SegmentArcs arcs = new SegmentArcs(ring.size());
         return new Hashring(
                 topology.version(),
                 topology.virtualNodes(),
-                topology.segmentCount(),
+                ring.size(),
                 topology.segments()
                         .mapToObj(segment -> new RingSegment(
                                 segment,
-                                topology.isSingleReplica(segment) ? 0 : arcs.start(segment),
-                                topology.isSingleReplica(segment) ? 0 : arcs.end(segment),
+                                topology.isSingleReplica(segment) ? 0 : arcs.start(ring.indexOf(segment) + 1),
+                                topology.isSingleReplica(segment) ? 0 : arcs.end(ring.indexOf(segment) + 1),
                                 topology.voters(segment),
                                 sources.raftGroups().leader(segment),
-                                poolsOf(segment, pools)))
+                                poolsOf(segment, pools),
+                                topology.isSingleReplica(segment)))
                         .toList());
     }
 

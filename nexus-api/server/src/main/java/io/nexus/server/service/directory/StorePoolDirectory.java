@@ -77,6 +77,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     private final int segments;
     private final Object writeLock = new Object();
     private final Map<Integer, PoolEntry> catalogue = new ConcurrentHashMap<>();
+    private final Map<Integer, Integer> countsBySegment = new ConcurrentHashMap<>();
     private final Map<String, PoolEntry> byId = new ConcurrentHashMap<>();
     private final Map<String, PoolEntry> sortedById = new ConcurrentSkipListMap<>();
     private final Map<Integer, OpenedPool> opened = new ConcurrentHashMap<>();
@@ -205,6 +206,17 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
         // Either entry of a pool can be the newer one.
         return catalogue.values().stream().anyMatch(matches)
                 || indexed.values().stream().anyMatch(matches);
+    }
+
+    /** Returns the number of the catalogue's pools in each segment. */
+    public Map<Integer, Integer> countsBySegment() {
+        return Map.copyOf(countsBySegment);
+    }
+
+    private void count(@Nullable PoolEntry pool, int change) {
+        if (pool != null) {
+            countsBySegment.merge(pool.segment(), change, Integer::sum);
+        }
     }
 
     @Override
@@ -513,13 +525,15 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     private void applyEntry(int instance, byte @Nullable [] value) {
         if (value == null) {
             PoolEntry before = catalogue.remove(instance);
+            count(before, -1);
             if (before != null) {
                 byId.remove(before.spec().id(), before);
                 sortedById.remove(before.spec().id(), before);
             }
         } else {
             PoolEntry pool = PoolEntryCodec.decode(ByteBuffer.wrap(value));
-            catalogue.put(instance, pool);
+            count(catalogue.put(instance, pool), -1);
+            count(pool, 1);
             byId.put(pool.spec().id(), pool);
             sortedById.put(pool.spec().id(), pool);
         }

@@ -368,10 +368,11 @@ final class ReadBarrier {
 
         /**
          * The local replica of an unused segment has the whole history of each pool that it knows, because it has seen
-         * that pool sealed. A replicated segment is still awaited, since its leader returns without the operator's help.
+         * that pool sealed. An added segment may be too new to have a leader. One of the first
+         * segments is still awaited, since its leader returns without the operator's help.
          */
         private boolean isDispensable(int segment) {
-            return cluster.plan().isSingleReplica(segment) && directory.isUnused(segment);
+            return cluster.plan().isAdded(segment) && directory.isUnused(segment);
         }
     }
 }

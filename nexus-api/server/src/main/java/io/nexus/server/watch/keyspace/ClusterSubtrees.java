@@ -137,7 +137,8 @@ public final class ClusterSubtrees {
                     .put("segment", segment.segment())
                     .put("arc_start", Long.toUnsignedString(segment.arcStart()))
                     .put("arc_end", Long.toUnsignedString(segment.arcEnd()))
-                    .put("owner", segment.leader());
+                    .put("owner", segment.leader())
+                    .put("single_replica", segment.isSingleReplica());
             ArrayNode members = row.putArray("members");
             segment.members().forEach(members::add);
             ArrayNode pools = row.putArray("pools");
