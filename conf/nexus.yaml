@@ -24,10 +24,9 @@ cluster:
   # that matches peer_id, else the machine's host name (127.0.0.1 without peers). (host name or IP
   # address; NEXUS_ADVERTISE_HOST)
   advertise_host: ""
-  # Number of segments, each a Raft group. Fixed at bootstrap. auto: a new cluster gets one per
-  # founding node, at least 3, and any other node takes its cluster's number. If the cluster will
-  # grow, set its final number of nodes. More segments than nodes cost throughput. (whole number
-  # from 1 to 64, or auto; NEXUS_SEGMENTS)
+  # Number of segments, each a Raft group. auto: at least 3, and one per node as the cluster grows.
+  # A number must match the cluster's, and stops the ring from growing while any node has it. More
+  # segments than nodes cost throughput. (whole number from 1 to 64, or auto; NEXUS_SEGMENTS)
   segments: auto
   # Raft election timeout. A follower waits between this time and twice as long for a silent leader,
   # and a leader steps down after twice this time without replies from a majority. A higher value

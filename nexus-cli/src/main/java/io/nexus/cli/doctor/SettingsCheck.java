@@ -32,6 +32,13 @@ final class SettingsCheck {
                                 "Set one value on all nodes, and restart the changed ones one at a time. A NEXUS_ variable overrides the file."));
             }
         }
+        Phrases.namesBy(survey.reporting(), node -> node.requireReport().getUnlistedPeersList().stream())
+                .forEach((address, names) -> findings.add(Finding.warning(
+                        Check.SETTINGS,
+                        names,
+                        "cluster.peers lacks the member " + address + " on " + Phrases.list(names) + ".",
+                        "List all members on every node, and restart the changed ones one at a time. Otherwise the nodes do not"
+                                + " form one cluster again when you empty them for a restore.")));
         return findings;
     }
 }

@@ -49,6 +49,14 @@ public final class ClusterDirectory {
     public record AddedNode(
             NodeSpec spec, Path dataDir, @Nullable RadiusConfig radius) {}
 
+    /**
+     * The peer list that every node needs after nodes were added.
+     *
+     * @param setting the list as a line of YAML
+     * @param unchanged the existing nodes whose files the operator has to edit
+     */
+    public record PeerUpdate(String setting, List<String> unchanged) {}
+
     public ClusterDirectory(Path dir) throws IOException {
         this.store = CertificateStore.read(dir);
         this.existing = NodeFiles.read(store);
@@ -106,6 +114,18 @@ public final class ClusterDirectory {
             ConfigWriter.write(home, node, settings);
         }
         return added;
+    }
+
+    /** Gives the existing nodes the peer list of the added ones, because empty nodes form a cluster only if their lists are equal. */
+    public PeerUpdate updatePeers(List<AddedNode> added) throws IOException {
+        List<String> peers = peers(added.stream().map(AddedNode::spec).toList());
+        List<String> unchanged = new ArrayList<>();
+        for (NodeSpec node : existingNodes()) {
+            if (!ConfigWriter.replacePeers(store.dir().resolve(node.name()), peers)) {
+                unchanged.add(node.name());
+            }
+        }
+        return new PeerUpdate("peers: " + ConfigWriter.list(peers), unchanged);
     }
 
     /** Returns the RADIUS files of the new nodes, or null if the cluster serves no RADIUS. */
@@ -198,15 +218,16 @@ public final class ClusterDirectory {
         return issued;
     }
 
-    /**
-     * The peers of a later node include the existing nodes. It therefore cannot bootstrap a cluster, which needs the
-     * same list on every listed node.
-     */
-    private SharedSettings settings(Request request, List<NodeSpec> nodes, String adminKey) {
-        List<String> peers = Stream.concat(
+    /** The peers of a later node include the existing nodes, so it cannot bootstrap a cluster while they have their data. */
+    private List<String> peers(List<NodeSpec> added) {
+        return Stream.concat(
                         existing.stream().map(NodeFiles::peerAddress),
-                        nodes.stream().map(node -> node.peer().toString()))
+                        added.stream().map(node -> node.peer().toString()))
                 .toList();
+    }
+
+    private SharedSettings settings(Request request, List<NodeSpec> nodes, String adminKey) {
+        List<String> peers = peers(nodes);
         Integer segments = request.segments();
         if (existing.isEmpty()) {
             return new SharedSettings(peers, segments, null, List.of(ApiKeys.hash(adminKey)));
@@ -216,7 +237,10 @@ public final class ClusterDirectory {
                 model.cluster().hasAutoSegments() ? null : model.cluster().segments();
         if (segments != null && fixed != null && !segments.equals(fixed)) {
             throw new CommandException(
-                    ExitCode.USAGE, "The cluster's number of segments is fixed at " + fixed + ". Omit --segments.");
+                    ExitCode.USAGE,
+                    "The nodes' files set cluster.segments to " + fixed
+                            + ", and a new node needs the same value. Omit --segments. To let the"
+                            + " ring grow with the cluster, set cluster.segments to auto on every node.");
         }
         return new SharedSettings(
                 peers,

@@ -7,8 +7,10 @@ import io.nexus.server.config.NodeConfig;
 import io.nexus.server.config.RadiusConfig;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /** Writes a node's configuration. It names the PEM files by relative paths, so that the directory can be copied. */
 final class ConfigWriter {
     static final String FILE_NAME = "config.yaml";
+
+    /** Matches {@code cluster.peers} in the form that this class writes. No other section has that key. */
+    private static final Pattern PEERS = Pattern.compile("(?m)^( +peers: *)\\[.*?\"]");
 
     private static final Pattern PLAIN = Pattern.compile("(?!(?i:null|true|false)$)[A-Za-z/][A-Za-z0-9._/-]*");
 
@@ -77,6 +82,18 @@ final class ConfigWriter {
                         radius(added.radius()),
                         list(shared.adminKeyHashes()));
         DurableFile.replacePublic(home.resolve(FILE_NAME), text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Replaces the peer list in a node's file, and keeps all other text. Returns false if the operator has given the list another form. */
+    static boolean replacePeers(Path home, List<String> peers) throws IOException {
+        Path file = home.resolve(FILE_NAME);
+        Matcher list = PEERS.matcher(Files.readString(file));
+        if (!list.find()) {
+            return false;
+        }
+        String text = list.replaceFirst("$1" + Matcher.quoteReplacement(list(peers)));
+        DurableFile.replacePublic(file, text.getBytes(StandardCharsets.UTF_8));
+        return true;
     }
 
     static void writeForPods(Path home, @Nullable Integer segments, String adminKeyHash) throws IOException {

@@ -412,6 +412,15 @@ final class DiagnosisTest {
         });
     }
 
+    @Test
+    void peerListsThatLackAMember_areOneWarning() {
+        nodes.get(0).report.addUnlistedPeers("n3:9002");
+        nodes.get(1).report.addUnlistedPeers("n3:9002");
+
+        assertThat(only(WARNING, Check.SETTINGS).problem())
+                .isEqualTo("cluster.peers lacks the member n3:9002 on n1, n2.");
+    }
+
     private Diagnosis diagnose(RadiusSender... senders) {
         return Diagnosis.of(new Survey(
                 nodes.stream().map(Node::survey).toList(),

@@ -4,6 +4,7 @@ import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.pki.ClusterDirectory;
 import io.nexus.cli.pki.ClusterDirectory.AddedNode;
+import io.nexus.cli.pki.ClusterDirectory.PeerUpdate;
 import io.nexus.cli.pki.KubernetesNames;
 import io.nexus.cli.pki.NodeSpec;
 import io.nexus.cli.pki.RadiusFiles;
@@ -23,7 +24,7 @@ import picocli.CommandLine.Option;
         description = {
             "Write the configuration and keys of a secure cluster.",
             "It creates a certificate authority (CA), a directory for each node, and an admin profile for this"
-                    + " command line. Run it again with the same --dir to add nodes; it never overwrites a file."
+                    + " command line. Run it again with the same --dir to add nodes. In the existing files, it then changes only cluster.peers."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -107,6 +108,7 @@ public final class InitCommand extends DirectoryCommand {
         ClusterDirectory directory = new ClusterDirectory(dir);
         List<AddedNode> added = directory.addNodes(new ClusterDirectory.Request(
                 requested, sharedHosts, validity.days(), segments, dataParent, radiusFiles, radius.listenAddresses()));
-        new InitInstructions(this, out, radius.selectsShadowMode()).print(directory.existingNodes(), added);
+        PeerUpdate peers = added.isEmpty() || directory.existingNodes().isEmpty() ? null : directory.updatePeers(added);
+        new InitInstructions(this, out, radius.selectsShadowMode()).print(directory.existingNodes(), added, peers);
     }
 }

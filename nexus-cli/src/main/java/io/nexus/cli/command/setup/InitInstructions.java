@@ -3,6 +3,7 @@ package io.nexus.cli.command.setup;
 import io.nexus.cli.pki.CertificateStore;
 import io.nexus.cli.pki.ClusterDirectory;
 import io.nexus.cli.pki.ClusterDirectory.AddedNode;
+import io.nexus.cli.pki.ClusterDirectory.PeerUpdate;
 import io.nexus.cli.pki.KubernetesNames;
 import io.nexus.cli.pki.NodeSpec;
 import io.nexus.cli.pki.RadiusFiles;
@@ -13,6 +14,7 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Prints the steps that follow {@code nexus init}, as commands that can be pasted into a shell. */
 final class InitInstructions {
@@ -28,7 +30,8 @@ final class InitInstructions {
         this.isShadowMode = isShadowMode;
     }
 
-    void print(List<NodeSpec> existing, List<AddedNode> added) {
+    /** @param peers null for a new cluster */
+    void print(List<NodeSpec> existing, List<AddedNode> added, @Nullable PeerUpdate peers) {
         if (added.isEmpty()) {
             out.println(command.dir + " already has these nodes. Nothing was changed.");
             return;
@@ -42,10 +45,11 @@ final class InitInstructions {
         if (!isLocal) {
             printInstallation(added);
         }
-        if (existing.isEmpty()) {
+        if (peers == null) {
             printStart(added, isLocal);
         } else {
             printJoin(existing.get(0), added, isLocal);
+            printPeers(peers, isLocal);
         }
         printRadius(added, existing.isEmpty());
         printKeyAdvice();
@@ -169,6 +173,19 @@ final class InitInstructions {
                     .forEach(dataDir -> line("install -d -o nexus -g nexus -m 700 " + dataDir));
             line(join + INSTALLED_CONFIG + " --prepare");
             line("systemctl enable --now nexus");
+        }
+    }
+
+    private void printPeers(PeerUpdate peers, boolean isLocal) {
+        step("A restore needs the same cluster.peers on all nodes. "
+                + (isLocal
+                        ? "Restart the earlier nodes one at a time, so that they read this line of their config.yaml:"
+                        : "Copy this line of each earlier node's config.yaml to " + INSTALLED_CONFIG
+                                + " on its machine, and restart those nodes one at a time:"));
+        line(peers.setting());
+        for (String name : peers.unchanged()) {
+            out.println(
+                    "Edit " + command.path(name + "/config.yaml") + " yourself, because its list has another form.");
         }
     }
 

@@ -108,19 +108,26 @@ class InitCommandTest {
     }
 
     @Test
-    void secondRun_addsNodesWithTheClusterSettingsAndChangesNoFile() throws Exception {
+    void secondRun_addsNodesWithTheClusterSettings_andChangesOnlyThePeerLists() throws Exception {
         cluster.run(0, "init --node n1=192.0.2.1 --segments 3 --san *.example.net --data-dir /srv/nexus");
         Files.writeString(
                 dir.resolve("n1/config.yaml"),
                 Files.readString(dir.resolve("n1/config.yaml")) + "hashring:\n  replication: 5\n");
         Map<Path, String> before = cluster.files();
+        String config = Files.readString(dir.resolve("n1/config.yaml"));
 
         assertThat(cluster.run(0, "init --node n1=192.0.2.1")).contains("Nothing was changed");
         assertThat(cluster.run(2, "init --node n1=192.0.2.9")).contains("already exists at 192.0.2.1:9000");
         assertThat(cluster.run(2, "init --node N1=192.0.2.9")).contains("n1 already has a certificate");
-        assertThat(cluster.run(2, "init --node n2=192.0.2.2 --segments 4")).contains("fixed at 3");
+        assertThat(cluster.run(2, "init --node n2=192.0.2.2 --segments 4")).contains("set cluster.segments to 3");
         assertThat(cluster.run(0, "init --node n2=192.0.2.2")).contains("nexus join 192.0.2.1:9000 --token");
 
+        assertThat(Files.readString(dir.resolve("n1/config.yaml")))
+                .isEqualTo(config.replace(":9002\"]", ":9002\", \"192.0.2.2:9002\"]"));
+        assertThat(cluster.config("n1").cluster().peers())
+                .hasSize(2)
+                .isEqualTo(cluster.config("n2").cluster().peers());
+        Files.writeString(dir.resolve("n1/config.yaml"), config);
         assertThat(cluster.files()).containsAllEntriesOf(before);
         NodeConfig added = cluster.config("n2");
         assertThat(added.peerAddresses("machine").others()).containsExactly("192.0.2.1:9002");
@@ -130,6 +137,18 @@ class InitCommandTest {
         assertThat(added.security().adminKeyHashes())
                 .isEqualTo(cluster.config("n1").security().adminKeyHashes());
         assertThat(cluster.alternativeNames("n2")).contains("*.example.net");
+    }
+
+    @Test
+    void secondRun_namesAFileWhosePeerListItCannotUpdate() throws Exception {
+        cluster.run(0, "init --node n1=192.0.2.1");
+        Path file = dir.resolve("n1/config.yaml");
+        String edited = Files.readString(file).replace("[\"192.0.2.1:9002\"]", "\n    - 192.0.2.1");
+        Files.writeString(file, edited);
+
+        assertThat(cluster.run(0, "init --node n2=192.0.2.2"))
+                .contains("peers: [\"192.0.2.1:9002\", \"192.0.2.2:9002\"]", "n1/config.yaml' yourself");
+        assertThat(file).hasContent(edited);
     }
 
     @Test

@@ -31,6 +31,7 @@ public final class NodeDiagnostics {
     private final ReplicationFactor replication;
     private final @Nullable NodeTls tls;
     private final IntSupplier featureLevel;
+    private final PeerProber peers;
     private final RadiusSettingsProbe radius;
     private final SharedProbe<DiskProbe> disk;
     private final SharedProbe<List<PortProbe>> ports;
@@ -45,6 +46,7 @@ public final class NodeDiagnostics {
             IntSupplier featureLevel,
             PeerProber peers,
             RadiusSettingsProbe radius) {
+        this.peers = peers;
         this.radius = radius;
         this.config = config;
         this.replication = replication;
@@ -79,7 +81,10 @@ public final class NodeDiagnostics {
         return disk.result()
                 .thenCombine(
                         ports.result(),
-                        (diskProbe, portProbes) -> report.setDisk(diskProbe).addAllPorts(portProbes))
+                        (diskProbe, portProbes) -> report.setDisk(diskProbe)
+                                .addAllPorts(portProbes)
+                                .addAllUnlistedPeers(
+                                        config.cluster().autoJoin() ? List.of() : peers.unlisted(portProbes)))
                 .thenCombine(
                         radius.probe(),
                         (probed, clients) -> probed.addAllRadiusClients(clients)

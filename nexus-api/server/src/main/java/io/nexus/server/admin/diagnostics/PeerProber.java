@@ -61,6 +61,15 @@ public final class PeerProber {
                 .thenApply(done -> probes.stream().map(CompletableFuture::join).toList());
     }
 
+    /** Returns the peer addresses among these probes that this node's {@code cluster.peers} lacks. */
+    List<String> unlisted(List<PortProbe> probes) {
+        return probes.stream()
+                .filter(probe -> probe.getPort() == Port.PEER)
+                .map(PortProbe::getAddress)
+                .filter(address -> !configured.all().contains(address))
+                .toList();
+    }
+
     private CompletableFuture<PortProbe> probe(Port port, String address, String nodeId) {
         PortProbe.Builder probe =
                 PortProbe.newBuilder().setPort(port).setAddress(address).setNodeId(nodeId);
