@@ -33,7 +33,7 @@ public record ReportedTime(Instant instant, List<String> warnings) {
     private static final Pattern SURROUNDINGS =
             Pattern.compile("(?i)^\\s*[a-z -]*(?:date|time|timestamp): +|[,;]\\s*$");
 
-    private static final Pattern ZONE_NAME = Pattern.compile("(?i)UTC?|GMT|Z|\\S+/\\S+|(?:UTC?|GMT)? ?[-+][\\d:]+");
+    private static final Pattern ZONE_NAME = Pattern.compile("(?i)[A-Z]{1,5}|\\S+/\\S+|(?:UTC?|GMT)? ?[-+][\\d:]+");
     private static final Pattern REGION = Pattern.compile("\\p{Alpha}/\\p{Alpha}");
     private static final Pattern ABBREVIATION = Pattern.compile("\\b[A-Z]{3,4}\\b");
     private static final Pattern OFFSET_AFTER_CLOCK = Pattern.compile(":\\d\\d(?:[.,]\\d+)? ?(?:UTC|GMT)?[-+]\\d");
@@ -60,7 +60,7 @@ public record ReportedTime(Instant instant, List<String> warnings) {
         return instant.toEpochMilli();
     }
 
-    /** Parses a region, UTC or an offset. An abbreviation such as CET is refused, because it is right for half a year. */
+    /** Parses a region, UTC or an offset. It also accepts an abbreviation that has one meaning worldwide, such as CET, as its offset. */
     public static ZoneId parseZone(String text) {
         String name = text.strip();
         try {
@@ -72,6 +72,30 @@ public record ReportedTime(Instant instant, List<String> warnings) {
             throw unknownZone(text);
         }
         throw unknownZone(text);
+    }
+
+    /**
+     * Like {@link #parse}, but takes the zone as a person has typed it. If the time depends on an abbreviation such as CET, it gets the
+     * same warning about summer time as a text that contains the abbreviation.
+     *
+     * @param zoneName blank to refuse a text that names no zone
+     */
+    public static ReportedTime parseIn(String typed, String zoneName, Instant now) {
+        ReportedTime time = parse(typed, zoneName.isBlank() ? null : parseZone(zoneName), now);
+        List<String> warnings = new ArrayList<>(time.warnings);
+        if (SEASONAL.containsKey(zoneName.strip().toUpperCase(Locale.ROOT)) && needsZone(typed, now)) {
+            warnOfSeason(zoneName, null, time.instant, warnings);
+        }
+        return new ReportedTime(time.instant, List.copyOf(warnings));
+    }
+
+    private static boolean needsZone(String typed, Instant now) {
+        try {
+            parse(typed, null, now);
+            return false;
+        } catch (InvalidTimeException e) {
+            return true;
+        }
     }
 
     private static InvalidTimeException unknownZone(String text) {

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.nexus.cluster.common.TimeText.InvalidTimeException;
 import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -79,8 +81,21 @@ class ReportedTimeTest {
                 .withMessageContaining(message);
     }
 
+    @Test
+    void abbreviationAsTheZone_meansTheSameAsInTheTime() {
+        for (String local : List.of("2026-01-01 14:05", "2025-07-01 14:05")) {
+            assertThat(ReportedTime.parseIn(local, "CET", NOW)).isEqualTo(parse(local + " CET", null));
+        }
+        assertThat(ReportedTime.parseIn("2025-07-01 14:05", "cet", NOW).warnings())
+                .singleElement()
+                .asString()
+                .contains("uses CEST");
+        assertThat(ReportedTime.parseIn("2025-07-01T14:05:00Z", "CET", NOW).warnings())
+                .isEmpty();
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"CET", "IST", "Mars/Olympus", "+19:00", "Berlin", ""})
+    @ValueSource(strings = {"Paris", "IST", "Mars/Olympus", "+19:00", "Berlin", ""})
     void zoneIsARegionOrAnOffset(String zone) {
         assertThatExceptionOfType(InvalidTimeException.class)
                 .isThrownBy(() -> ReportedTime.parseZone(zone))

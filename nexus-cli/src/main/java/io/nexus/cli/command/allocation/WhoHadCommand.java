@@ -117,8 +117,7 @@ public final class WhoHadCommand implements Callable<Integer> {
     /** Parses a time, and prints the doubts about it as warnings. */
     private long millis(String option, String text) {
         try {
-            ReportedTime time =
-                    ReportedTime.parse(text, zone == null ? null : ReportedTime.parseZone(zone), Instant.now());
+            ReportedTime time = ReportedTime.parseIn(text, zone == null ? "" : zone, Instant.now());
             time.warnings().forEach(warning -> server.warn(option + ": " + warning));
             return time.millis();
         } catch (TimeText.InvalidTimeException e) {

@@ -70,7 +70,7 @@ class TypedValuesHttpTest {
             history/10.0.0.2?at=1772359200&from=1772359100 | at   | cannot be combined
             history/10.0.0.2?to=2026-03-01+10:00           | to   | has no time zone
             history/10.0.0.2?at=2026-03-01+10:00+IST       | at   | several zones
-            history/10.0.0.2?at=1772359200&zone=CET        | zone | is not a time zone
+            history/10.0.0.2?at=1772359200&zone=IST        | zone | is not a time zone
             explain?ip=10.0.0.2&at=1772359200              | at   | the known parameters are
             allocations?within=500ms                       | within | must be a duration
             """)

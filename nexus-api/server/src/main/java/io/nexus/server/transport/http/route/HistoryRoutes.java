@@ -102,9 +102,9 @@ public final class HistoryRoutes {
     private void history(Exchange exchange) {
         exchange.rejectUnknownParameters(HISTORY_PARAMETERS);
         ZoneId zone = zone(exchange);
-        ReportedTime at = time(exchange, "at", zone);
-        ReportedTime from = time(exchange, "from", zone);
-        ReportedTime to = time(exchange, "to", zone);
+        ReportedTime at = time(exchange, "at");
+        ReportedTime from = time(exchange, "from");
+        ReportedTime to = time(exchange, "to");
         if (at != null && (from != null || to != null)) {
             throw Problem.field("at", "cannot be combined with from or to").exception();
         }
@@ -165,34 +165,39 @@ public final class HistoryRoutes {
         }
     }
 
-    private static @Nullable ZoneId zone(Exchange exchange) {
+    /** A plus sign that the client did not percent-encode arrives as a space. */
+    private static String zoneName(Exchange exchange) {
         String text = exchange.queryOrEmpty("zone");
+        return text.replaceFirst(" (?=\\d)", "+");
+    }
+
+    private static @Nullable ZoneId zone(Exchange exchange) {
+        String name = zoneName(exchange);
         try {
-            // A plus sign that the client did not percent-encode arrives as a space.
-            return text.isBlank() ? null : ReportedTime.parseZone(text.replaceFirst(" (?=\\d)", "+"));
+            return name.isBlank() ? null : ReportedTime.parseZone(name);
         } catch (InvalidTimeException e) {
             throw Problem.field("zone", "%s", String.valueOf(e.getMessage())).exception();
         }
     }
 
-    private @Nullable ReportedTime time(Exchange exchange, String name, @Nullable ZoneId zone) {
+    private @Nullable ReportedTime time(Exchange exchange, String name) {
         String text = exchange.singleQuery(name);
         try {
-            return text == null ? null : parseTime(text, zone, clock.instant());
+            return text == null ? null : parseTime(text, zoneName(exchange), clock.instant());
         } catch (InvalidTimeException e) {
             throw Problem.field(name, "%s", String.valueOf(e.getMessage())).exception();
         }
     }
 
     /** A plus sign that the client did not percent-encode arrives as a space, so any one space may have been one. */
-    private static ReportedTime parseTime(String text, @Nullable ZoneId zone, Instant now) {
+    private static ReportedTime parseTime(String text, String zone, Instant now) {
         try {
-            return ReportedTime.parse(text, zone, now);
+            return ReportedTime.parseIn(text, zone, now);
         } catch (InvalidTimeException refusal) {
             if (refusal.kind() == TimeText.Kind.MALFORMED && text.length() <= TimeText.LENGTH_MAX) {
                 for (int space = text.lastIndexOf(' '); space >= 0; space = text.lastIndexOf(' ', space - 1)) {
                     try {
-                        return ReportedTime.parse(
+                        return ReportedTime.parseIn(
                                 text.substring(0, space) + '+' + text.substring(space + 1), zone, now);
                     } catch (InvalidTimeException e) {
                         refusal.addSuppressed(e);
@@ -204,14 +209,14 @@ public final class HistoryRoutes {
     }
 
     /** Adds how the node understood the request, so that a person can check it. */
-    private static ObjectNode withInterpretation(
+    private ObjectNode withInterpretation(
             ObjectNode json, String ip, @Nullable ZoneId zone, @Nullable ReportedTime at, List<String> timeWarnings) {
         json.put("ip", ip);
         if (zone != null) {
             json.put("zone", zone.getId());
         }
         if (at != null) {
-            json.put("at", at.instant().toString());
+            json.put("at", at.instant().toString()).put("future", at.instant().isAfter(clock.instant()));
         }
         timeWarnings.forEach(json.putArray("time_warnings")::add);
         return json;
