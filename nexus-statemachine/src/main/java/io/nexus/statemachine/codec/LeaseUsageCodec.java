@@ -98,6 +98,19 @@ public final class LeaseUsageCodec {
         return (flags & HAS_BINDING) != 0 ? readLine(reader) : null;
     }
 
+    /** Reads a usage only as far as the state of its first session. Returns false if that rules out a foreign session. */
+    public static boolean mayHaveForeignSession(ByteReader reader) {
+        int flags = reader.vint(USAGE_FLAGS_MAX);
+        if ((flags & HAS_INFERENCE) != 0) {
+            reader.vint();
+        }
+        if ((flags & HAS_BINDING) != 0) {
+            readBinding(reader);
+        }
+        int count = reader.vint(LeaseUsage.SESSIONS_MAX);
+        return count > 1 || (count == 1 && STATES[reader.u8() & STATE_MASK] == State.FOREIGN);
+    }
+
     private static void writeSession(ByteWriter writer, AccountingSession session, @Nullable Bng previous) {
         boolean isSameBng = session.bng().equals(previous);
         SessionTiming timing = session.timing();

@@ -4,7 +4,9 @@ import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.LeaseUsageCodec;
 import io.nexus.statemachine.codec.MalformedBytesException;
 import io.nexus.statemachine.model.AccessLine;
+import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.LeaseUsage;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,25 @@ public final class LeaseIdentifiers {
             ByteReader second = skipHolder(after);
             return Arrays.equals(before, 1, first.offset(), after, 1, second.offset())
                     && Objects.equals(readLine(before, first), readLine(after, second));
+        } catch (MalformedBytesException | IllegalArgumentException e) {
+            return false; // the digest check detects a corrupt row
+        }
+    }
+
+    /**
+     * Returns true if a session or claim of the allocation has a user name of its own, which {@link #areSame} does not compare. The
+     * usual RADIUS lease, which has one session, is not decoded for this.
+     */
+    public static boolean hasSecondParty(byte[] lease) {
+        try {
+            if (lease[0] < UnitRow.VERSION_SESSIONS
+                    || (lease[0] < UnitRow.VERSION_CLAIMS
+                            && !LeaseUsageCodec.mayHaveForeignSession(skipToUsage(lease, skipHolder(lease))))) {
+                return false;
+            }
+            LeaseUsage usage = AllocationRow.decode(lease).usage();
+            return usage.sessions().stream().anyMatch(session -> session.state() == AccountingSession.State.FOREIGN)
+                    || usage.claims().has(claim -> claim.otherHolder() != null);
         } catch (MalformedBytesException | IllegalArgumentException e) {
             return false; // the digest check detects a corrupt row
         }
@@ -71,14 +92,16 @@ public final class LeaseIdentifiers {
     }
 
     private static @Nullable AccessLine readLine(byte[] row, ByteReader in) {
-        if (row[0] < UnitRow.VERSION_SESSIONS) {
-            return null;
-        }
+        return row[0] < UnitRow.VERSION_SESSIONS ? null : LeaseUsageCodec.readBoundLine(skipToUsage(row, in));
+    }
+
+    /** Moves a reader from the end of the attachment to the {@link LeaseUsage}. */
+    private static ByteReader skipToUsage(byte[] row, ByteReader in) {
         skipVarints(in, 3); // causal length, incarnation and seq
         in.u64();
         boolean hasDeadline = (row[1] & UnitRow.TYPE_MASK) != AllocType.PERMANENT.code();
         skipVarints(in, hasDeadline ? 5 : 4); // the times
-        return LeaseUsageCodec.readBoundLine(in);
+        return in;
     }
 
     private static void skipVarints(ByteReader in, int count) {

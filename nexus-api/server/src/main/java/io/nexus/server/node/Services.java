@@ -208,6 +208,7 @@ final class Services implements AutoCloseable {
         sync = new SyncService(router, freshness, allocations.reclaimConflicts(), clock);
         sessionListings = new ListingService(router, sync, bngs);
         search = new SearchService(base.searchIndex(), freshness, catalogueDirectory, base.records(), keyspaceThreads);
+        lookups.findConflictsWith(search::leasesInConflictWith);
         records = new RecordService(base.records(), recordThreads, gate::isOpen);
 
         pools = new PoolService(

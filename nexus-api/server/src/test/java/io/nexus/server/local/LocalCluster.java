@@ -298,6 +298,7 @@ public final class LocalCluster implements AutoCloseable {
         records = new RecordService(replica, threads, joined::get);
         searchIndex = new SearchIndex(store, replica);
         search = new SearchService(searchIndex, ages, catalogueDirectory.catalogueDirectory(), replica, threads);
+        lookupService.findConflictsWith(search::leasesInConflictWith);
         WatchHub changes = new WatchHub(SEGMENTS + 1, store, directory, 1 << 20);
         changes.forwardTo(searchIndex);
         changes.start();

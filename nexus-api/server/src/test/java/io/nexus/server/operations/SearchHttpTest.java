@@ -116,6 +116,59 @@ final class SearchHttpTest {
     }
 
     @Test
+    void address_matchesInTheFormsOfAnAbuseReport() {
+        for (String text : List.of("10.0.0.7:51234", "10.0.0[.]7", "10.0.0.7 port 80")) {
+            assertThat(find(text)).as(text).containsExactly("ADDRESS 10.0.0.7 address");
+            assertThat(search(text).get("queried_address").asText()).isEqualTo("10.0.0.7");
+        }
+        assertThat(find("[2001:db8:0:700::1]:443")).containsExactly("ADDRESS 2001:db8:0:700::/56 address");
+    }
+
+    @Test
+    void japaneseName_matchesByTwoCharacters() {
+        put("subscribers/4712", "{'name':'田中太郎'}");
+        put("subscribers/4713", "{'name':'佐藤 ゆきこ'}");
+
+        assertThat(find("田中")).containsExactly("SUBSCRIBER 4712 ~name");
+        assertThat(find("太郎")).containsExactly("SUBSCRIBER 4712 ~name");
+        assertThat(find("ゆき")).containsExactly("SUBSCRIBER 4713 ~name");
+        assertThat(find("田")).isEmpty();
+    }
+
+    @Test
+    void secondPartyOfAConflict_isFoundAndExplained_butOnlyForItsOwnTenant() {
+        startSession("shop@acme.example", "s1");
+        startSession("workshop@acme.example", "s2");
+        startSession("stranger@other.example", "s3");
+
+        assertThat(find("workshop")).containsExactly("SUBSCRIBER workshop@acme.example ~subscriber_id");
+        JsonNode match = search("workshop@acme.example").requiredAt("/matches/0");
+        assertThat(match.get("source").asText()).isEqualTo("conflict");
+        assertThat(match.requiredAt("/leases/0/subscriber_id").asText()).isEqualTo("shop@acme.example");
+        assertThat(match.requiredAt("/leases/0/sessions").findValuesAsText("subscriber_id"))
+                .contains("workshop@acme.example");
+        assertThat(explain("stranger@other.example"))
+                .contains("10.0.1.9", "CONFLICT: session s3 of stranger@other.example");
+
+        String[] tenant = tenant();
+        assertThat(explain("workshop@acme.example", tenant)).contains("CONFLICT: session s2 of workshop@acme.example");
+        assertThat(search("stranger", tenant).get("matches")).isEmpty();
+        assertThat(search("workshop", tenant).toString()).doesNotContain("stranger");
+        assertThat(explain("stranger@other.example", tenant)).doesNotContain("10.0.1.9");
+    }
+
+    /** The node refuses a report that shows a conflict after it has recorded it, so the status is not checked. */
+    private void startSession(String user, String session) {
+        http.post("/api/v1/radius/accounting", """
+                {"User-Name":"%s","Acct-Session-Id":"%s","NAS-Identifier":"edge-1","Acct-Status-Type":"Start",
+                 "Framed-IP-Address":"10.0.1.9"}""".formatted(user, session));
+    }
+
+    private String explain(String subscriber, String... headers) {
+        return http.get("/api/v1/explain?subscriber_id=" + subscriber, headers).body();
+    }
+
+    @Test
     void endedAllocation_isNotListed() {
         post("gateways/api-bng/release", "{}");
 

@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
         name = "explain",
         description = {
             "Explain the state of an address or a subscriber.",
-            "For a subscriber, it lists allocations, addresses on hold and reservations. The table is followed by"
+            "For a subscriber, it lists allocations, addresses on hold, reservations and address conflicts. The table is followed by"
                     + " its latest refusals within 15 minutes, such as those of a learning pool. An argument"
                     + " that looks like an IP address is treated as one. Any node answers.",
             "With --pool, the pool's leader makes a dry run: it reports what the subscriber would get"

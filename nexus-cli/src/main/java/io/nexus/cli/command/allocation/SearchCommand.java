@@ -6,6 +6,7 @@ import io.nexus.api.v1.SearchLease;
 import io.nexus.api.v1.SearchMatch;
 import io.nexus.api.v1.SearchRequest;
 import io.nexus.api.v1.SearchResponse;
+import io.nexus.api.v1.SearchSession;
 import io.nexus.cli.command.option.FreshnessOptions;
 import io.nexus.cli.command.option.NonEmptyConverter;
 import io.nexus.cli.command.option.ServerOptions;
@@ -77,8 +78,12 @@ public final class SearchCommand implements Callable<Integer> {
                     : List.of(SearchLease.newBuilder()
                             .setPoolId(match.getPoolId())
                             .build());
-            for (SearchLease lease : leases) {
+            for (SearchLease found : leases) {
                 boolean isHolder = match.getKind().equals("ADDRESS") && match.getLeasesCount() > 0;
+                boolean isSecondParty = !isHolder
+                        && match.getLeasesCount() > 0
+                        && !found.getSubscriberId().equals(match.getId());
+                SearchLease lease = isSecondParty ? withSessionsOf(match.getId(), found) : found;
                 table.row(
                         isHolder ? "subscriber" : lower(match.getKind()),
                         isHolder
@@ -88,7 +93,9 @@ public final class SearchCommand implements Callable<Integer> {
                         orDash(lease.getAddress()),
                         match.hasStatus()
                                 ? AddressStateText.describe(match.getStatus())
-                                : lease.getAddress().isEmpty() ? "-" : "leased",
+                                : isSecondParty
+                                        ? "in conflict with " + found.getSubscriberId()
+                                        : lease.getAddress().isEmpty() ? "-" : "leased",
                         orDash(lease.getPoolId()),
                         orDash(lease.getGatewayId()),
                         orDash(lease.getCircuitId()),
@@ -99,6 +106,19 @@ public final class SearchCommand implements Callable<Integer> {
             }
         }
         return table;
+    }
+
+    /** Leaves out the holder's line and sessions, which a reader would take for those of the subscriber in conflict. */
+    private static SearchLease withSessionsOf(String subscriber, SearchLease lease) {
+        List<SearchSession> sessions = lease.getSessionsList().stream()
+                .filter(session -> session.getSubscriberId().equals(subscriber))
+                .toList();
+        return SearchLease.newBuilder()
+                .setAddress(lease.getAddress())
+                .setPoolId(lease.getPoolId())
+                .setGatewayId(sessions.isEmpty() ? "" : sessions.get(0).getBng())
+                .addAllSessions(sessions)
+                .build();
     }
 
     /** Returns a text such as "mac in session record". */

@@ -3,6 +3,7 @@ package io.nexus.server.service.lookup;
 import static io.nexus.cluster.common.concurrent.Futures.guarded;
 
 import com.google.common.base.Throwables;
+import io.nexus.api.v1.SearchLease;
 import io.nexus.cluster.error.Problem;
 import io.nexus.cluster.metrics.LatencyHistogram;
 import io.nexus.cluster.metrics.Meters;
@@ -36,6 +37,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +52,8 @@ public final class LookupService {
     private final String selfId;
     private final LatencyHistogram duration;
     private volatile TokenListener tokenListener = (token, poolId, context) -> CompletableFuture.completedFuture(null);
+    private volatile ConflictSearch conflictSearch =
+            (subscriber, context) -> CompletableFuture.completedFuture(List.of());
 
     /** Learns of each token whose write the leader lacks. The lookup fails once the returned future has completed. */
     public interface TokenListener {
@@ -66,6 +70,15 @@ public final class LookupService {
         this.groupLookups = new PoolGroupLookups(lookups);
         this.selfId = selfId;
         this.duration = meters.histogram(MetricNames.LOOKUP_DURATION);
+    }
+
+    /** Finds the leases of other subscribers whose addresses a subscriber's sessions use too. */
+    public interface ConflictSearch {
+        CompletableFuture<List<SearchLease>> leasesInConflictWith(String subscriber, CallContext context);
+    }
+
+    public void findConflictsWith(ConflictSearch search) {
+        conflictSearch = search;
     }
 
     public void onUnreachedToken(TokenListener listener) {
@@ -219,6 +232,16 @@ public final class LookupService {
      */
     public record ExplainResult(
             List<UnitView> units, List<DryRunResult> dryRuns, List<ReadPosition> asOf, String answeredBy) {
+        private ExplainResult withUnitsOf(ExplainResult other) {
+            return new ExplainResult(
+                    Stream.concat(units.stream(), other.units.stream())
+                            .distinct()
+                            .toList(),
+                    dryRuns,
+                    asOf,
+                    answeredBy);
+        }
+
         /** Adds dry runs and keeps only the units of their pools. */
         public ExplainResult withDryRuns(List<DryRunResult> results) {
             List<UnitView> matching = units.stream()
@@ -247,6 +270,22 @@ public final class LookupService {
     public CompletableFuture<ExplainResult> explainSubscriber(String subscriber, CallContext context) {
         return guarded(() -> lookups.explain(RequestValidator.subscriber(subscriber), context))
                 .thenApply(this::toExplainResult);
+    }
+
+    /** Also explains each address of another subscriber that a session of this subscriber uses. */
+    public CompletableFuture<ExplainResult> explainSubscriberAndConflicts(String subscriber, CallContext context) {
+        return explainSubscriber(subscriber, context)
+                .thenCompose(own -> conflictSearch
+                        .leasesInConflictWith(subscriber, context)
+                        .thenCompose(leases -> {
+                            CompletableFuture<ExplainResult> result = CompletableFuture.completedFuture(own);
+                            for (SearchLease lease : leases) {
+                                result = result.thenCombine(
+                                        explainAddress(lease.getAddress(), lease.getSpace(), context),
+                                        ExplainResult::withUnitsOf);
+                            }
+                            return result;
+                        }));
     }
 
     private ExplainResult toExplainResult(Lookups.Explanation result) {

@@ -103,6 +103,12 @@ final class RowSearch {
                     } else if (field != null) {
                         match("SUBSCRIBER", values.subscriber(), "", values, field, isExact);
                     }
+                    for (Searchable party : values.secondParties(context.scope())) {
+                        String partyField = fieldOf.apply(party);
+                        if (partyField != null && pool != null) {
+                            add(new Row(pool, key, party), partyField, isExact);
+                        }
+                    }
                 }
                 return !isFull && !isExhausted();
             });

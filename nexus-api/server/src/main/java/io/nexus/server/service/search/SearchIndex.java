@@ -149,7 +149,9 @@ public final class SearchIndex implements CommitListener, FeedListener, RecordLi
     }
 
     private static boolean mayAddTerms(byte[] before, byte[] after) {
-        return !LeaseIdentifiers.areSame(before, after) && !LeaseIdentifiers.isHoldOf(before, after);
+        return LeaseIdentifiers.areSame(before, after)
+                ? LeaseIdentifiers.hasSecondParty(after)
+                : !LeaseIdentifiers.isHoldOf(before, after);
     }
 
     /** A search finds only texts, and an Interim-Update usually changes only numbers. */

@@ -61,6 +61,7 @@ final class SearchMatches {
                 lease.addSessions(SearchSession.newBuilder()
                         .setId(session.id())
                         .setState(state(session.state()))
+                        .setSubscriberId(session.state() == AccountingSession.State.FOREIGN ? session.related() : "")
                         .setBng(label(session.bng()))
                         .setLastSeenMs(session.seenAtMillis()));
             }

@@ -2,6 +2,7 @@ package io.nexus.server.service.search;
 
 import static io.nexus.cluster.common.concurrent.Futures.guarded;
 
+import io.nexus.api.v1.SearchLease;
 import io.nexus.api.v1.SearchMatch;
 import io.nexus.api.v1.SearchResponse;
 import io.nexus.cluster.replication.records.Records;
@@ -11,8 +12,11 @@ import io.nexus.server.service.directory.CatalogueDirectory;
 import io.nexus.server.service.read.ReadPosition;
 import io.nexus.server.service.read.ReplicaFreshness;
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Prefix;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -64,6 +68,20 @@ public final class SearchService {
         });
     }
 
+    /** Returns the leases of other subscribers whose addresses a session of this subscriber uses too. */
+    public CompletableFuture<List<SearchLease>> leasesInConflictWith(String subscriber, CallContext context) {
+        if (subscriber.isBlank()) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        Collection<String> spellings = Ids.spellings(subscriber);
+        return search(subscriber, Requests.Freshness.ANY, context)
+                .thenApply(result -> result.response().getMatchesList().stream()
+                        .filter(match -> match.getKind().equals("SUBSCRIBER") && spellings.contains(match.getId()))
+                        .flatMap(match -> match.getLeasesList().stream())
+                        .filter(lease -> !spellings.contains(lease.getSubscriberId()))
+                        .toList());
+    }
+
     private static Set<Integer> segments(CallContext context) {
         return Stream.concat(
                         Stream.of(ClusterPlan.META_SEGMENT),
@@ -75,6 +93,7 @@ public final class SearchService {
         List<ReadPosition> asOf = ReplicaFreshness.select(caughtUp.positions(), segments(context));
         RowSearch rows = new RowSearch(text, index, replicas.store(), records, context);
         List<SearchMatch> found = rows.run();
+        Prefix address = text.prefix();
         List<SearchMatch> matches =
                 new ArrayList<>(new DirectorySearch(text, replicas.store()).run(catalogue, context));
         // A BNG that uses the API instead of RADIUS is known only from its allocations.
@@ -97,6 +116,7 @@ public final class SearchService {
                         .setTruncated(isTruncated || isIncomplete)
                         .setNote(
                                 isIncomplete ? INCOMPLETE : isTruncated ? TRUNCATED : matches.isEmpty() ? NO_MATCH : "")
+                        .setQueriedAddress(address == null ? "" : SearchMatches.text(address))
                         .setAnsweredBy(replicas.selfId())
                         .build(),
                 asOf);

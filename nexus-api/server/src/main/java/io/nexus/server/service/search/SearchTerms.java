@@ -1,10 +1,14 @@
 package io.nexus.server.service.search;
 
+import io.nexus.server.service.access.Scope;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.Macs;
+import java.lang.Character.UnicodeScript;
 import java.text.Normalizer;
+import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
@@ -17,7 +21,13 @@ import java.util.stream.LongStream;
  * {@code doe@} and {@code isp}.
  */
 final class SearchTerms {
-    static final int PREFIX_MIN = 3;
+    private static final int PREFIX_MIN = 3;
+
+    /** A Chinese or Japanese name often has only two characters. */
+    private static final int CJK_PREFIX_MIN = 2;
+
+    private static final Set<UnicodeScript> CJK_SCRIPTS =
+            EnumSet.of(UnicodeScript.HAN, UnicodeScript.HIRAGANA, UnicodeScript.KATAKANA);
     /** Each character costs a term, so a prefix that has left its first word ends here. */
     private static final int PHRASE_MAX = 12;
 
@@ -30,6 +40,11 @@ final class SearchTerms {
     private SearchTerms() {}
 
     static void of(Searchable row, LongConsumer terms) {
+        addValues(row, terms);
+        row.secondParties(Scope.ALL).forEach(party -> addValues(party, terms));
+    }
+
+    private static void addValues(Searchable row, LongConsumer terms) {
         String mac = macOfName(row.subscriber());
         if (mac.isEmpty()) {
             addName(fold(row.subscriber()), terms);
@@ -109,28 +124,41 @@ final class SearchTerms {
             }
             long hash = PREFIX_SEED;
             int length = 0;
+            int lengthMin = prefixMin(text.charAt(start));
             boolean isFirstWord = true;
             for (char c = 0; c != '@' && start + length < text.length(); ) {
                 c = text.charAt(start + length);
-                isFirstWord &= Character.isLetterOrDigit(c);
+                isFirstWord &= Character.isLetterOrDigit(c) && !Character.isIdeographic(c);
                 if (length >= (isFirstWord ? WORD_MAX : PHRASE_MAX)) {
                     break;
                 }
                 hash = next(hash, c);
-                if (++length >= PREFIX_MIN && !onlyLongest) {
+                if (++length >= lengthMin && !onlyLongest) {
                     terms.accept(hash);
                 }
             }
-            if (length >= PREFIX_MIN && onlyLongest) {
+            if (length >= lengthMin && onlyLongest) {
                 terms.accept(hash);
             }
         }
     }
 
+    /** Returns whether a folded text has enough characters to match a part of a name. */
+    static boolean isLongEnough(String part) {
+        return !part.isEmpty() && part.length() >= prefixMin(part.charAt(0));
+    }
+
+    private static int prefixMin(char first) {
+        return first >= 0x80 && CJK_SCRIPTS.contains(UnicodeScript.of(first)) ? CJK_PREFIX_MIN : PREFIX_MIN;
+    }
+
+    /** Each ideograph begins a word, because Chinese and Japanese put no space between a family name and a given name. */
     private static boolean beginsWord(String text, int at) {
         return at < text.length()
                 && Character.isLetterOrDigit(text.charAt(at))
-                && (at == 0 || !Character.isLetterOrDigit(text.charAt(at - 1)));
+                && (at == 0
+                        || Character.isIdeographic(text.charAt(at))
+                        || !Character.isLetterOrDigit(text.charAt(at - 1)));
     }
 
     private static long next(long hash, char c) {

@@ -1,5 +1,6 @@
 package io.nexus.server.service.search;
 
+import io.nexus.cluster.common.ReportedAddress;
 import io.nexus.cluster.error.Problem;
 import io.nexus.server.service.LineHashes;
 import io.nexus.statemachine.model.AddressText;
@@ -54,10 +55,11 @@ final class SearchText {
         return text;
     }
 
-    /** Returns the text as an address or a prefix, or null if it is neither. */
+    /** Returns the text as an address or a prefix, or null if it is neither. It accepts the same forms as the history. */
     @Nullable
     Prefix prefix() {
-        return AddressText.parseAddressOrPrefix(folded).value();
+        return AddressText.parseAddressOrPrefix(ReportedAddress.normalize(folded))
+                .value();
     }
 
     /** Returns the alternatives for {@link BloomIndex#candidates} that find every row with a {@link #wholeField}. */
@@ -114,7 +116,6 @@ final class SearchText {
     /** The rule for the names of pools, pool groups, ISPs and BNGs, which are few enough to compare each one. */
     boolean occursIn(String value) {
         return isWhole(value)
-                || (folded.length() >= SearchTerms.PREFIX_MIN
-                        && SearchTerms.fold(value).contains(folded));
+                || (SearchTerms.isLongEnough(folded) && SearchTerms.fold(value).contains(folded));
     }
 }

@@ -2,18 +2,24 @@ package io.nexus.server.service.search;
 
 import io.nexus.crdt.records.Revision;
 import io.nexus.server.service.LineHashes;
+import io.nexus.server.service.access.Scope;
 import io.nexus.server.service.record.RecordKind;
 import io.nexus.server.service.record.RecordService;
 import io.nexus.server.service.record.ScopedRecords;
 import io.nexus.statemachine.codec.MalformedBytesException;
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Claimant;
+import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.ReservationRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.UnitRow;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -110,6 +116,34 @@ record Searchable(
                         "",
                         text(fields, ScopedRecords.ISP_ID),
                         null);
+    }
+
+    /**
+     * Returns an entry for each subscriber whose session uses the address of this lease without holding it. Such a subscriber may have no
+     * row of its own. The result omits those that may belong to another tenant than the reader.
+     */
+    List<Searchable> secondParties(Scope reader) {
+        if (lease == null) {
+            return List.of();
+        }
+        List<Searchable> parties = new ArrayList<>();
+        for (AccountingSession session : lease.usage().sessions()) {
+            if (session.state() == AccountingSession.State.FOREIGN && reader.allowsSession(session, subscriber)) {
+                parties.add(secondParty(session.related()));
+            }
+        }
+        for (Claim claim : lease.claims().all()) {
+            Identity other = claim.otherHolder();
+            if (other != null && reader.isOwnUser(other.subscriber(), subscriber)) {
+                parties.add(secondParty(other.subscriber()));
+            }
+        }
+        parties.removeIf(party -> party.subscriber.isEmpty());
+        return parties;
+    }
+
+    private Searchable secondParty(String name) {
+        return new Searchable("conflict", name, "", "", "", "", 0, "", "", lease);
     }
 
     /** Returns the MAC address in a DUID-LLT or DUID-LL for Ethernet (RFC 8415, section 11), or the empty text. */

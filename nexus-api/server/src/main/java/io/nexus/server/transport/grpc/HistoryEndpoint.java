@@ -51,7 +51,7 @@ public final class HistoryEndpoint extends HistoryServiceGrpc.HistoryServiceImpl
                                 .exception();
                     }
                     return request.getIp().isEmpty()
-                            ? lookups.explainSubscriber(request.getSubscriberId(), context)
+                            ? lookups.explainSubscriberAndConflicts(request.getSubscriberId(), context)
                             : lookups.explainAddress(request.getIp(), request.getSpace(), context);
                 },
                 HistoryMapper::response);

@@ -84,7 +84,7 @@ public final class HistoryRoutes {
         }
         exchange.respond(
                 !subscriber.isEmpty()
-                        ? lookups.explainSubscriber(subscriber, exchange.context())
+                        ? lookups.explainSubscriberAndConflicts(subscriber, exchange.context())
                         : lookups.explainAddress(ip, space, exchange.context()),
                 explained -> exchange.json(200, ProtoJson.of(HistoryMapper.response(explained))));
     }
