@@ -31,10 +31,14 @@ public final class BngMapper {
                 && bng.getIdentities(0).getSource().equals(Bng.ofApi("").source());
     }
 
-    /** Also describes the regular tables of the BNGs with this name or address. */
+    /** Adds the state of each BNG's regular tables, and their details for the BNGs with this name or address. */
     public static ListBngsResponse response(Listing listing, String nameOrAddress, CallContext context) {
-        return response(listing).toBuilder()
-                .addAllTables(BngTablesQuery.matching(nameOrAddress, listing.bngs(), context))
+        BngTablesQuery tables = new BngTablesQuery(context);
+        ListBngsResponse.Builder response = response(listing).toBuilder();
+        for (int i = 0; i < response.getBngsCount(); i++) {
+            response.getBngsBuilder(i).setTables(tables.stateOf(listing.bngs().get(i)));
+        }
+        return response.addAllTables(tables.matching(nameOrAddress, listing.bngs()))
                 .build();
     }
 

@@ -48,8 +48,13 @@ final class TableFailureTest {
         nexus.pass(60);
         fail("bng-1", "Host key changed", Scope.ALL);
         assertThat(nexus.alertKinds()).doesNotContain(OVERDUE);
+        assertThat(http.get("/api/v1/bngs").json().at("/bngs/0/tables").asText())
+                .isEqualTo("ON_TIME");
 
         nexus.pass(160);
+
+        assertThat(http.get("/api/v1/bngs").json().at("/bngs/0/tables").asText())
+                .isEqualTo("OVERDUE");
 
         assertThat(nexus.alert(OVERDUE)).contains("The last good table was begun at 2", "Z: Host key changed");
         JsonNode tables = tables("bng-1").get(0);

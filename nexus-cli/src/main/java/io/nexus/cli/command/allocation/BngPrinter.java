@@ -309,6 +309,10 @@ record BngPrinter(ServerOptions server) {
             warnings.add(name(bng) + " has completed no table since Nexus asked for one at "
                     + time(sync.getOverdueSinceMs()) + "; see `nexus alerts`.");
         }
+        if (bng.getTables().equals("OVERDUE") || bng.getTables().equals("FAILING")) {
+            warnings.add("the session tables of " + described + " are "
+                    + bng.getTables().toLowerCase(Locale.ROOT) + "; see `nexus alerts`.");
+        }
         return warnings.stream()
                 .map(text -> "warning: " + TerminalText.escape(text))
                 .toList();
