@@ -23,7 +23,10 @@ public final class QueryMapper {
                         request.getCircuitId(),
                         request.getExpiringWithinSeconds())
                 .withPrefix(request.getPrefix())
-                .withSuspect(request.getIncludeSuspect());
+                .with(
+                        request.getIncludeSuspect()
+                                ? AllocationFilter.Suspects.INCLUDED
+                                : AllocationFilter.Suspects.OMITTED);
     }
 
     public static ListAllocationsResponse response(Listing listing) {

@@ -42,6 +42,7 @@ paths:
         - $ref: '#/components/parameters/GatewayFilter'
         - $ref: '#/components/parameters/CircuitFilter'
         - $ref: '#/components/parameters/PrefixFilter'
+        - $ref: '#/components/parameters/SuspectFilter'
         - $ref: '#/components/parameters/Within'
         - $ref: '#/components/parameters/PageSize'
         - $ref: '#/components/parameters/PageToken'
@@ -601,6 +602,7 @@ paths:
         - $ref: '#/components/parameters/GatewayFilter'
         - $ref: '#/components/parameters/CircuitFilter'
         - $ref: '#/components/parameters/PrefixFilter'
+        - $ref: '#/components/parameters/SuspectFilter'
         - $ref: '#/components/parameters/Within'
         - $ref: '#/components/parameters/PageSize'
         - $ref: '#/components/parameters/PageToken'
@@ -2302,6 +2304,11 @@ components:
       in: query
       schema: {type: string}
       description: The `next_page_token` of the previous page. Send the same filters with it.
+    SuspectFilter:
+      name: suspect
+      in: query
+      description: Lists the ended leases of the suspect addresses instead of the current leases.
+      schema: {type: boolean}
     PrefixFilter:
       name: prefix
       in: query
@@ -2661,8 +2668,11 @@ components:
       required:
         [identities, state, last_report_ms, requested_interval_seconds, observed_interval_seconds, interval_too_long,
          sessions, leases, conflicts, pools, paths, unmeasured_sessions, disproved_ms, sync, synchronizes, kept,
-         duplicate_id_pools, pools_without_calls, reached_pools]
+         duplicate_id_pools, pools_without_calls, reached_pools, tables]
       properties:
+        tables:
+          type: string
+          description: The regular tables of a RADIUS BNG. ON_TIME, OVERDUE (a pool has missed three) or FAILING (none has been accepted). Empty if it sends none.
         identities: {type: array, items: {$ref: '#/components/schemas/BngIdentity'}, description: At most 8.}
         state: {type: string, description: 'REPORTING, SILENT or NO_INTERIM_UPDATES.'}
         last_report_ms: {type: integer, description: Unix milliseconds. 0 if no report has arrived.}
@@ -3159,8 +3169,9 @@ components:
 
     SearchResponse:
       type: object
-      required: [matches, truncated, note, as_of, answered_by]
+      required: [matches, truncated, note, as_of, answered_by, queried_address]
       properties:
+        queried_address: {type: string, description: 'The text as an address or prefix, without a port or brackets. Empty if it is neither.'}
         matches: {type: array, items: {$ref: '#/components/schemas/SearchMatch'}, description: 'Exact ones first; at most 50.'}
         truncated: {type: boolean, description: Further matches or leases may exist.}
         note: {type: string, description: 'Why the result is truncated, or what can be searched if it is empty.'}
@@ -3178,11 +3189,11 @@ components:
         id: {type: string, description: 'For ADDRESS, the address or the delegated prefix that contains it.'}
         field: {type: string, description: 'What matched: subscriber_id, name, mac, duid, circuit_id, remote_id, gateway_id, address, id or realm.'}
         exact: {type: boolean, description: The text is the whole value of the field.}
-        source: {type: string, description: 'Where the field was found: allocation, hold, reservation, subscriber record, session record, device record, or empty.'}
+        source: {type: string, description: 'Where the field was found: allocation, hold, reservation, conflict, subscriber record, session record, device record, or empty.'}
         name: {type: string, description: The customer's name in the subscriber record.}
         pool_id: {type: string, description: Only for ADDRESS.}
         space: {type: string, description: 'Only for ADDRESS, and for a POOL that matched by address.'}
-        leases: {type: array, items: {$ref: '#/components/schemas/SearchLease'}, description: 'At most 32. If more lines share a user name, only the matching ones.'}
+        leases: {type: array, items: {$ref: '#/components/schemas/SearchLease'}, description: 'At most 32. If more lines share a user name, only the matching ones. A lease of another subscriber is one whose address the matching subscriber uses too.'}
         status: {$ref: '#/components/schemas/AddressStatus', description: Only for ADDRESS.}
 
     SearchLease:
@@ -3207,8 +3218,9 @@ components:
 
     SearchSession:
       type: object
-      required: [id, state, bng, last_seen_ms]
+      required: [id, state, bng, last_seen_ms, subscriber_id]
       properties:
+        subscriber_id: {type: string, description: 'Only for CONFLICT: the user name of the session, if the caller may know it.'}
         id: {type: string, description: Acct-Session-Id.}
         state:
           type: string
@@ -3452,8 +3464,9 @@ components:
     Usage:
       type: object
       description: The figures of a pool group are the sums over its present pools.
-      required: [size, allocated, held, available, forecast, trend, samples, as_of, answered_by, addresses]
+      required: [size, allocated, held, available, forecast, trend, samples, as_of, answered_by, addresses, outlook]
       properties:
+        outlook: {$ref: '#/components/schemas/UsageOutlook', description: 'The conclusion from the counts, the forecast and the trend.'}
         size: {type: integer, description: Allocatable units.}
         allocated: {type: integer, description: 'Allocated addresses or prefixes, including offers.'}
         held: {type: integer, description: 'On hold, quarantined or declined.'}
@@ -3480,6 +3493,14 @@ components:
           description: Position and staleness of the data that the node read.
         answered_by: {type: string, description: Id of the responding node.}
 
+    UsageOutlook:
+      type: object
+      description: Whether and when the addresses run out.
+      required: [summary, severity]
+      properties:
+        summary: {type: string, description: 'A phrase such as "full in about 3 h at the recent rate". It may change.'}
+        severity: {type: string, description: 'CRITICAL if full. WARNING if closed to new subscribers, or full within 30 days. Otherwise empty.'}
+
     UsageSample:
       type: object
       required: [time, allocated, held, size, demo]
@@ -3502,8 +3523,9 @@ components:
 
     AddressMap:
       type: object
-      required: [pools, as_of, answered_by]
+      required: [pools, as_of, answered_by, total]
       properties:
+        total: {$ref: '#/components/schemas/MapCell', description: 'The sum of all cells. It sets neither `prefix` nor `addresses.used`.'}
         pools: {type: array, items: {$ref: '#/components/schemas/PoolMap'}, description: In the order of the pool group.}
         as_of:
           type: array
@@ -3521,9 +3543,11 @@ components:
 
     MapCell:
       type: object
-      description: Each address or allocatable prefix counts in exactly one state.
-      required: [prefix, allocated, held, reserved, excluded, free, estimated, addresses]
+      description: Each address or allocatable prefix counts in exactly one of allocated, held, reserved, excluded and free.
+      required: [prefix, allocated, held, reserved, excluded, free, estimated, addresses, not_allocatable, suspect]
       properties:
+        not_allocatable: {type: integer, description: 'The units that `addresses` does not count, because their state is excluded. Never estimated.'}
+        suspect: {type: integer, description: 'The units without a lease that a session may still use, whether they are withheld or free.'}
         prefix: {type: string}
         allocated: {type: integer, description: Including offers.}
         held: {type: integer, description: 'On hold, quarantined or declined.'}
@@ -4655,6 +4679,7 @@ components:
         ip: {type: string, description: The requested address without its port or brackets.}
         zone: {type: string, description: 'The parameter `zone` as a region, `UTC` or an offset.'}
         at: {type: string, format: date-time, description: The parameter `at` in UTC.}
+        future: {type: boolean, description: 'With `at`: that time has not come yet, so the entries show the present holder.'}
         time_warnings:
           type: array
           items: {type: string}

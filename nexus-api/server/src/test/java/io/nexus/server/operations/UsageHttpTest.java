@@ -72,6 +72,23 @@ final class UsageHttpTest {
     }
 
     @Test
+    void suspectAddresses_areCountedInTheMap_andListed() {
+        http.pool("p", "10.0.0.0/28");
+        http.post("/api/v1/groups", "{\"id\":\"g\",\"pools\":[\"p\"]}");
+        allocate("p", "10.0.0.2");
+        http.allocate("gone", "p", "\"ip\":\"10.0.0.5\"", "\"gateway_id\":\"bng-1\"", "\"ttl\":3600");
+        http.delete("/api/v1/allocations/gone?pool_id=p");
+
+        assertThat(cells("p/map").get(5).path("suspect").asInt()).isEqualTo(1);
+        JsonNode total = http.get("/api/v1/pools/g/map").json().path("total");
+        assertThat(Stream.of("/suspect", "/not_allocatable", "/addresses/leased")
+                        .map(field -> total.at(field).asInt()))
+                .containsExactly(1, 3, 1);
+        assertThat(http.get("/api/v1/pools/g/allocations?suspect=true").json().findValuesAsText("ip"))
+                .containsExactly("10.0.0.5");
+    }
+
+    @Test
     void map_ofTheLargestIpv6Pool_hasBoundedCells() {
         http.pool("p", "2001:db8::/32", "\"prefix\":64");
         allocate("p", "2001:db8:ffff:ffff::/64");

@@ -6,6 +6,7 @@ import io.nexus.api.v1.AwaitedBng;
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.Forecast;
 import io.nexus.api.v1.GetPoolRequest;
+import io.nexus.api.v1.GetUsageRequest;
 import io.nexus.api.v1.ListPoolsRequest;
 import io.nexus.api.v1.ListPoolsResponse;
 import io.nexus.api.v1.Pool;
@@ -23,7 +24,6 @@ import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.TypedAddresses;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -32,6 +32,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -247,12 +248,26 @@ public final class PoolCommand {
                     .setId(id)
                     .setConsistency(freshness.consistency())
                     .build();
-            show(server, server.call(client -> client.getPool(request)));
+            Pool pool = server.call(client -> client.getPool(request));
+            GetUsageRequest usage = GetUsageRequest.newBuilder()
+                    .setId(id)
+                    .setConsistency(freshness.consistency())
+                    .build();
+            show(
+                    server,
+                    pool,
+                    table -> table.row(
+                            "forecast", PoolUsageCommand.outlook(server.call(client -> client.getUsage(usage)))));
             return 0;
         }
     }
 
+    /** Shows a pool after a change. It has no forecast, because a second request could fail although the change has succeeded. */
     static void show(ServerOptions server, Pool pool) {
+        show(server, pool, table -> {});
+    }
+
+    private static void show(ServerOptions server, Pool pool, Consumer<Table> addForecast) {
         if (server.json()) {
             server.show(pool);
             return;
@@ -281,7 +296,8 @@ public final class PoolCommand {
                         pool.getOwner().isEmpty() ? "unknown" : server.names().of(pool.getOwner()))
                 .row("replicas", replicas(pool));
         AddressStateText.addRows(pool.getSize(), pool.getAddresses(), false, table);
-        table.row("net rate", rate(pool.getForecast())).row("forecast", forecast(pool.getForecast()));
+        table.row("net rate", rate(pool.getForecast()));
+        addForecast.accept(table);
         if (pool.hasLearning()) {
             table.row("lost writes", pool.getLearning().getSummary());
             pool.getLearning().getAwaitedList().forEach(bng -> table.row("awaits", describe(bng)));
@@ -403,23 +419,5 @@ public final class PoolCommand {
                         "%+.1f per hour (last hour), %+.1f per hour (last day)",
                         forecast.getNetPerHour1H(),
                         forecast.getNetPerHour24H());
-    }
-
-    static String forecast(Forecast forecast) {
-        return forecast.hasNetPerHour1H() ? fullIn(forecast.getFullInSeconds()) : "not known yet";
-    }
-
-    /** @param seconds negative if usage does not keep reaching new peaks, even if it is rising at the moment */
-    static String fullIn(long seconds) {
-        if (seconds < 0) {
-            return "no sustained growth";
-        }
-        Duration left = Duration.ofSeconds(seconds);
-        if (left.toDays() > 0) {
-            return "full in about " + left.toDays() + " d " + left.toHoursPart() + " h";
-        }
-        return left.toHours() > 0
-                ? "full in about " + left.toHours() + " h " + left.toMinutesPart() + " min"
-                : "full in about " + left.toMinutes() + " min";
     }
 }

@@ -85,8 +85,11 @@ final class PoolMapCommand implements Callable<Integer> {
 
     private static List<Long> counts(MapCell cell) {
         AddressCounts counts = cell.getAddresses();
-        long all = cell.getAllocated() + cell.getHeld() + cell.getReserved() + cell.getExcluded() + cell.getFree();
-        long size = counts.getLeased() + counts.getReserved() + counts.getWithheld() + counts.getFree();
-        return List.of(counts.getLeased(), counts.getReserved(), counts.getWithheld(), counts.getFree(), all - size);
+        return List.of(
+                counts.getLeased(),
+                counts.getReserved(),
+                counts.getWithheld(),
+                counts.getFree(),
+                cell.getNotAllocatable());
     }
 }

@@ -57,8 +57,8 @@ final class PoolUsageCommand implements Callable<Integer> {
         server.show(new Table("NOW", id)
                 .row("addresses", AddressStateText.inOneLine(usage.getAddresses()))
                 .row("net rate", PoolCommand.rate(usage.getForecast()))
-                .row("forecast", PoolCommand.forecast(usage.getForecast()))
-                .row("trend", trend(usage.getTrend())));
+                .row("trend", trend(usage.getTrend()))
+                .row("forecast", outlook(usage)));
         if (usage.getSamplesList().stream().anyMatch(UsageSample::getDemo)) {
             server.print("This history contains samples that `nexus demo` generated.");
         }
@@ -87,13 +87,11 @@ final class PoolUsageCommand implements Callable<Integer> {
     private static String trend(UsageTrend trend) {
         return trend.getDays() < TREND_DAYS_MIN
                 ? "not known yet: it needs seven days of history"
-                : String.format(
-                        Locale.ROOT,
-                        "%+.1f per day over %d days; %s",
-                        trend.getPerDay(),
-                        trend.getDays(),
-                        trend.getFullInSeconds() < 0
-                                ? "not full within ten years"
-                                : PoolCommand.fullIn(trend.getFullInSeconds()));
+                : String.format(Locale.ROOT, "%+.1f per day over %d days", trend.getPerDay(), trend.getDays());
+    }
+
+    /** Returns a dash if the node has version 0.5.0 and so reports no outlook. */
+    static String outlook(Usage usage) {
+        return usage.hasOutlook() ? usage.getOutlook().getSummary() : "-";
     }
 }

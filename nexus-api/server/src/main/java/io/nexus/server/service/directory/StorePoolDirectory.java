@@ -306,10 +306,15 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
 
     @Override
     public PoolForecast forecast(int instance) {
-        PoolUsage usage = usage(instance);
-        return usage == null
-                ? PoolForecast.UNKNOWN
-                : forecaster.forecast(instance, usage.size(), withheld(instance), System.nanoTime());
+        PoolEntry pool = byInstance(instance);
+        if (pool == null || usage(instance) == null) {
+            return PoolForecast.UNKNOWN;
+        }
+        // The capacity leaves out the reserved addresses, because a new subscriber cannot get them.
+        UnitCounts counts = unitCounts(pool);
+        long withheld = counts.of(UnitStatus.State.WITHHELD);
+        long capacity = counts.of(UnitStatus.State.LEASED) + withheld + counts.room();
+        return forecaster.forecast(instance, capacity, withheld, System.nanoTime());
     }
 
     private long withheld(int instance) {

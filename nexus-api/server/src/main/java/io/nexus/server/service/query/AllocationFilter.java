@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param circuit a circuit id; empty for any
  * @param expiringWithinSeconds matches leases that expire within this time unless renewed; 0 for any expiry, or none
  * @param prefix matches the allocations that overlap it; null for any
- * @param includesSuspect also matches the ended lease of a suspect address, which a session may still use
+ * @param suspects whether the ended lease of a suspect address matches, which a session may still use
  */
 public record AllocationFilter(
         @Nullable String poolId,
@@ -29,7 +29,14 @@ public record AllocationFilter(
         String circuit,
         long expiringWithinSeconds,
         @Nullable Prefix prefix,
-        boolean includesSuspect) {
+        Suspects suspects) {
+    /** Whether a listing has the ended leases of suspect addresses, and whether it then also has the current leases. */
+    public enum Suspects {
+        OMITTED,
+        INCLUDED,
+        ONLY
+    }
+
     private static final long EXPIRING_WITHIN_SECONDS_MAX = TimeUnit.DAYS.toSeconds(3_660);
 
     /** Validates the criteria. Throws a {@code ProblemException} that names the invalid field. */
@@ -44,17 +51,17 @@ public record AllocationFilter(
         }
         RequestValidator.attachment(gateway, circuit);
         String pool = poolId.isEmpty() ? null : RequestValidator.pool("pool_id", poolId);
-        return new AllocationFilter(pool, gateway, circuit, expiringWithinSeconds, null, false);
+        return new AllocationFilter(pool, gateway, circuit, expiringWithinSeconds, null, Suspects.OMITTED);
     }
 
     /** Returns this filter with the address or prefix; an empty text matches any. */
     public AllocationFilter withPrefix(String text) {
         return new AllocationFilter(
-                poolId, gateway, circuit, expiringWithinSeconds, RequestValidator.prefixFilter(text), includesSuspect);
+                poolId, gateway, circuit, expiringWithinSeconds, RequestValidator.prefixFilter(text), suspects);
     }
 
-    public AllocationFilter withSuspect(boolean isIncluded) {
-        return new AllocationFilter(poolId, gateway, circuit, expiringWithinSeconds, prefix, isIncluded);
+    public AllocationFilter with(Suspects selection) {
+        return new AllocationFilter(poolId, gateway, circuit, expiringWithinSeconds, prefix, selection);
     }
 
     /** Returns the units of the pool that can match, or null if none can. */
@@ -88,7 +95,7 @@ public record AllocationFilter(
 
     /**
      * Returns a hash that is equal on every node. Page tokens carry it, so that they work only with their own filter.
-     * It omits {@link #includesSuspect}, and must not change, because a node of the previous release may serve the next page.
+     * It omits {@link #suspects}, and must not change, because a node of the previous release may serve the next page.
      */
     int fingerprint() {
         return Objects.hash(poolId == null ? "" : poolId, gateway, circuit, expiringWithinSeconds)

@@ -1,6 +1,7 @@
 package io.nexus.server.service.query;
 
 import io.nexus.server.service.AllocationView;
+import io.nexus.server.service.query.AllocationFilter.Suspects;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Identity;
@@ -127,13 +128,14 @@ final class PageReader {
                 return false;
             }
             rowsScanned++;
-            boolean mayMatch = !filter.requiresAttachment() || UnitRow.hasAttachment(value);
+            boolean mayMatch = filter.suspects() != Suspects.ONLY
+                    && (!filter.requiresAttachment() || UnitRow.hasAttachment(value));
             if (mayMatch && UnitRow.isAllocation(value)) {
                 AllocationRow row = AllocationRow.decode(value);
                 if (filter.matches(row, nowMillis) && cutoffs.of(row) == null) {
                     found.add(new AllocationView(row.toAllocation(segmentPool.entry(), unit), segmentPool.entry()));
                 }
-            } else if (filter.includesSuspect() && !UnitRow.isAllocation(value)) {
+            } else if (filter.suspects() != Suspects.OMITTED && !UnitRow.isAllocation(value)) {
                 addIfSuspect(FormerRow.decode(value), unit);
             }
             return true;
@@ -141,8 +143,11 @@ final class PageReader {
 
         private void addIfSuspect(FormerRow former, long unit) {
             Suspicion suspicion = former.suspicion();
+            // A list of only the suspect addresses must agree with their count, whereas an export adds what its reader
+            // has to protect.
+            boolean isExport = filter.suspects() == Suspects.INCLUDED;
             if (suspicion != null
-                    && !isFreedByOtherAllocator(former, suspicion)
+                    && !(isExport && isFreedByOtherAllocator(former, suspicion))
                     && filter.matches(suspicion.lease(), nowMillis)) {
                 PoolEntry entry = segmentPool.entry();
                 found.add(new AllocationView(
@@ -152,7 +157,7 @@ final class PageReader {
                         former.reusableAtMillis() == Claim.SYNCHRONIZED
                                 ? nowMillis + AllocationView.EXPORTED_LEASE_TIME.toMillis()
                                 : former.freeAtMillis()));
-            } else if (former.kind().isStrictQuarantine() && isInUse(former, unit)) {
+            } else if (isExport && former.kind().isStrictQuarantine() && isInUse(former, unit)) {
                 PoolEntry entry = segmentPool.entry();
                 // The row's holder may not be the user, and must not get the address.
                 String name =

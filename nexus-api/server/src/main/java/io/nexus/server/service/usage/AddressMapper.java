@@ -4,6 +4,7 @@ import io.nexus.api.v1.MapCell;
 import io.nexus.api.v1.PoolMap;
 import io.nexus.server.service.bng.AddressStatusText;
 import io.nexus.server.service.directory.PoolDirectory;
+import io.nexus.server.service.directory.UnitCounts;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.PoolEntry;
@@ -48,6 +49,8 @@ final class AddressMapper {
         ALLOCATED,
         ALLOCATED_BUT_EXCLUDED,
         HELD,
+        HELD_AND_SUSPECT,
+        FREE_BUT_SUSPECT,
         RESERVED
     }
 
@@ -99,17 +102,20 @@ final class AddressMapper {
             return plan.isWithheld(unit) ? State.ALLOCATED_BUT_EXCLUDED : State.ALLOCATED;
         }
         // An allocation that a BNG release has just ended counts as free until its row is rewritten.
-        boolean isHeld = !UnitRow.isAllocation(value) && availableAtMillis(FormerRow.decode(value)) > nowMillis;
-        return isHeld && !plan.isWithheld(unit) ? State.HELD : null;
-    }
-
-    private static long availableAtMillis(FormerRow former) {
-        return former.suspicion() == null ? former.freeAtMillis() : former.reusableAtMillis();
+        if (UnitRow.isAllocation(value) || plan.isWithheld(unit)) {
+            return null;
+        }
+        FormerRow former = FormerRow.decode(value);
+        if (former.suspicion() == null) {
+            return former.freeAtMillis() > nowMillis ? State.HELD : null;
+        }
+        return former.reusableAtMillis() > nowMillis ? State.HELD_AND_SUSPECT : State.FREE_BUT_SUSPECT;
     }
 
     private @Nullable State ofReservation(long unit) {
         byte[] value = rows.get(RowKeys.allocation(pool.instance(), unit));
-        return plan.isWithheld(unit) || (value != null && ofUnitRow(unit, value) != null) ? null : State.RESERVED;
+        State ofRow = value == null ? null : ofUnitRow(unit, value);
+        return plan.isWithheld(unit) || (ofRow != null && ofRow != State.FREE_BUT_SUSPECT) ? null : State.RESERVED;
     }
 
     /** The units from {@code first} to {@code end}, exclusive. */
@@ -135,8 +141,9 @@ final class AddressMapper {
             long usable = end - first - withheld;
             long leftover = atMost(withheld, State.ALLOCATED_BUT_EXCLUDED);
             long allocated = atMost(usable, State.ALLOCATED);
-            long held = atMost(usable - allocated, State.HELD);
+            long held = atMost(usable - allocated, State.HELD, State.HELD_AND_SUSPECT);
             long reserved = atMost(usable - allocated - held, State.RESERVED);
+            UnitCounts states = directory.unitCounts(pool, new UnitRange(first, end - 1));
             return MapCell.newBuilder()
                     .setPrefix(prefix.toString())
                     .setAllocated(allocated + leftover)
@@ -144,13 +151,19 @@ final class AddressMapper {
                     .setReserved(reserved)
                     .setExcluded(withheld - leftover)
                     .setFree(usable - allocated - held - reserved)
-                    .setAddresses(AddressStatusText.numbers(directory.unitCounts(pool, new UnitRange(first, end - 1))))
+                    .setAddresses(AddressStatusText.numbers(states))
+                    .setNotAllocatable(end - first - states.size())
+                    .setSuspect(atMost(usable - allocated, State.HELD_AND_SUSPECT, State.FREE_BUT_SUSPECT))
                     .setEstimated(isEstimated)
                     .build();
         }
 
-        private long atMost(long limit, State state) {
-            return Math.min(limit, Math.round(counts.getOrDefault(state, 0.0)));
+        private long atMost(long limit, State... states) {
+            return Math.min(
+                    limit,
+                    Math.round(Arrays.stream(states)
+                            .mapToDouble(state -> counts.getOrDefault(state, 0.0))
+                            .sum()));
         }
 
         private void add(LongFunction<byte[]> key, Classifier classifier) {

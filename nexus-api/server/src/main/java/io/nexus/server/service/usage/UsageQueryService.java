@@ -2,6 +2,7 @@ package io.nexus.server.service.usage;
 
 import io.nexus.api.v1.AddressCounts;
 import io.nexus.api.v1.PoolMap;
+import io.nexus.api.v1.UsageOutlook;
 import io.nexus.api.v1.UsageSample;
 import io.nexus.api.v1.UsageTrend;
 import io.nexus.cluster.error.Problem;
@@ -14,7 +15,7 @@ import io.nexus.server.service.directory.PoolDirectory;
 import io.nexus.server.service.directory.PoolDirectory.PoolUsage;
 import io.nexus.server.service.directory.PoolForecast;
 import io.nexus.server.service.directory.PoolResolver;
-import io.nexus.server.service.directory.UnitStatus;
+import io.nexus.server.service.directory.UnitCounts;
 import io.nexus.server.service.read.ReadPosition;
 import io.nexus.server.service.read.ReplicaFreshness;
 import io.nexus.statemachine.model.AddressPlan;
@@ -79,7 +80,8 @@ public final class UsageQueryService {
             PoolForecast forecast,
             UsageTrend trend,
             List<UsageSample> samples,
-            AddressCounts addresses) {}
+            AddressCounts addresses,
+            UsageOutlook outlook) {}
 
     public CompletableFuture<Answer<Report>> usage(String id, Requests.Freshness freshness, CallContext context) {
         return read(id, freshness, context, pools -> report(pools, context));
@@ -129,7 +131,7 @@ public final class UsageQueryService {
         List<List<UsageSample>> histories = new ArrayList<>();
         List<PoolForecast> forecasts = new ArrayList<>();
         long available = 0;
-        long withheld = 0;
+        UnitCounts open = UnitCounts.NONE;
         for (PoolEntry pool : pools) {
             PoolUsage usage = Objects.requireNonNullElseGet(
                     context.directory().usage(pool.instance()),
@@ -139,20 +141,23 @@ public final class UsageQueryService {
             histories.add(history(pool, sample, now));
             if (!usage.sealed() && !pool.spec().terms().draining()) {
                 available += Math.max(0, sample.getSize() - sample.getAllocated());
-                withheld += context.directory().unitCounts(pool).of(UnitStatus.State.WITHHELD);
+                open = open.plus(
+                        new UnitCounts(context.directory().unitCounts(pool).byCause(), List.of()));
                 forecasts.add(context.directory().forecast(pool.instance()));
             }
         }
         UsageSample total = UsageSeries.total(current);
         List<UsageSample> samples = UsageSeries.sum(histories);
-        UsageTrend trend = UsageSeries.trend(samples, total.getAllocated() + available, now);
+        UsageTrend trend = UsageSeries.trend(samples, total.getAllocated() + open.room(), now);
+        PoolForecast forecast = PoolForecast.sum(forecasts, open.room());
         return new Report(
                 total,
                 available,
-                PoolForecast.sum(forecasts, available - withheld),
+                forecast,
                 trend,
                 samples,
-                new AddressStatusText(context.directory(), context.scope()).counts(pools));
+                new AddressStatusText(context.directory(), context.scope()).counts(pools),
+                Outlooks.of(open, forecast, trend));
     }
 
     /** Returns the stored samples. The current state stands for this hour unless a higher peak is stored. */

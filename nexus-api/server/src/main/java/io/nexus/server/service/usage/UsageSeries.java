@@ -14,7 +14,7 @@ final class UsageSeries {
     private static final long DAY_SECONDS = 86_400;
     private static final int TREND_DAYS_MAX = 30;
     /** A week, so that a weekend alone does not look like growth. */
-    private static final int TREND_DAYS_MIN = 7;
+    static final int TREND_DAYS_MIN = 7;
     /** A day with fewer samples may have missed its peak. */
     private static final int DAY_SAMPLES_MIN = 18;
 

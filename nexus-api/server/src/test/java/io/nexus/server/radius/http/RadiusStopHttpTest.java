@@ -191,7 +191,7 @@ final class RadiusStopHttpTest extends RadiusSessionTestBase {
         assertThat(http.cluster
                         .queries
                         .list(
-                                AllocationFilter.of("v4", "", "", 0).withSuspect(true),
+                                AllocationFilter.of("v4", "", "", 0).with(AllocationFilter.Suspects.INCLUDED),
                                 new AllocationQueryService.PageRequest(10, ""),
                                 Requests.Freshness.ANY,
                                 LocalCluster.deadline())

@@ -85,7 +85,8 @@ public final class QueryRoutes {
     private void list(Exchange exchange, String poolId, long withinSeconds) {
         AllocationFilter filter = AllocationFilter.of(
                         poolId, exchange.queryOrEmpty("gateway_id"), exchange.queryOrEmpty("circuit_id"), withinSeconds)
-                .withPrefix(exchange.queryOrEmpty("prefix"));
+                .withPrefix(exchange.queryOrEmpty("prefix"))
+                .with(exchange.flag("suspect") ? AllocationFilter.Suspects.ONLY : AllocationFilter.Suspects.OMITTED);
         String pageToken = exchange.queryOrEmpty("page_token");
         String format = exchange.format("jsonl", "csv");
         if (!format.equals("json")) {
