@@ -2,16 +2,14 @@
 
 import { loadBoundBlocks, markCells } from "./blocks.js";
 import { el, say } from "./dom.js";
-import { whole } from "./format.js";
+import { plural, whole } from "./format.js";
 import { href } from "./navigation.js";
+import { section } from "./section.js";
 import { get } from "./source.js";
-import { note, poolLink, section } from "./ui.js";
+import { link, note, poolLink } from "./ui.js";
 
 /** @typedef {"leased" | "reserved" | "withheld" | "free" | "excluded"} State */
-/**
- * @typedef {Record<"allocated" | "held" | "reserved" | "excluded" | "free", number>
- *   & {prefix: string, addresses: import("./states.js").Counts}} Cell
- */
+/** @typedef {{prefix: string, addresses: import("./states.js").Counts, not_allocatable: number, suspect: number, estimated: boolean}} Cell */
 /** @typedef {{pool_id: string, prefix: string, cells: Cell[]}} PoolMap */
 
 /** @type {State[]} */
@@ -24,26 +22,26 @@ const STATES = ["leased", "reserved", "withheld", "free", "excluded"];
  * @param {State} state
  */
 function count(cell, state) {
-  const { leased, reserved, withheld, free } = cell.addresses;
-  const all = cell.allocated + cell.held + cell.reserved + cell.excluded + cell.free;
-  return state === "excluded" ? all - leased - reserved - withheld - free : cell.addresses[state];
+  return state === "excluded" ? cell.not_allocatable : cell.addresses[state];
 }
 
 /**
- * @param {string} id a pool or pool group
- * @param {string} prefix the part to map, or ""
+ * @param {{view: string, id: string, prefix: string}} target the view of a pool or pool group, and the part to map or ""
  * @param {boolean} hasBlocks whether the id is that of a pool with blocks
  */
-export function mapSection(id, prefix, hasBlocks) {
+export function mapSection(target, hasBlocks) {
+  const { id, prefix } = target;
   return section("Address space", async () => {
-    /** @type {PoolMap[]} */
-    const maps = (await get(`api/v1/pools/${encodeURIComponent(id)}/map?prefix=${encodeURIComponent(prefix)}`)).pools;
+    /** @type {{pools: PoolMap[], total: Cell}} */
+    const { pools: maps, total } = await get(`api/v1/pools/${encodeURIComponent(id)}/map?prefix=${encodeURIComponent(prefix)}`);
     const cells = maps.flatMap((map) => map.cells);
     const { legend, marks } = markCells(hasBlocks ? await loadBoundBlocks(id) : [], cells.map((cell) => cell.prefix));
     const detail = el("p", { class: "note cell-detail" }, "Select a cell to see its allocations. The arrow keys move between cells.");
     return [
-      el("ul", { class: "map-legend" }, STATES.map((state) => el("li", {}, el("i", { class: state }),
-        `${whole(cells.reduce((sum, cell) => sum + count(cell, state), 0))} ${state}`))),
+      el("ul", { class: "map-legend" }, STATES.map((state) => el("li", {}, el("i", { class: state }), `${whole(count(total, state))} ${state}`))),
+      total.suspect > 0 && el("p", { class: "map-legend" }, el("span", {}, el("i", { class: "suspect" }),
+        link({ ...target, list: "suspects" }, `${total.estimated ? "About " : ""}${plural(total.suspect, "suspect address", "suspect addresses")}`),
+        ", which a session may still use without a lease. Such an address counts as withheld during its wait. It then counts as free, but is given out last.")),
       legend,
       maps.map((map) => [
         note([map.pool_id !== id && [poolLink(map.pool_id), " · "], `${map.prefix}, one cell per /${map.cells[0].prefix.split("/")[1]}`]),
@@ -67,7 +65,7 @@ function grid(map, detail, marks) {
     const total = used.reduce((sum, state) => sum + count(cell, state), 0);
     const counts = used.map((state) => `${whole(count(cell, state))} ${state}`).join(", ");
     const mark = marks.get(cell.prefix);
-    const label = `${cell.prefix}: ${counts}${mark?.text ?? ""}`;
+    const label = `${cell.prefix}: ${counts}${cell.suspect > 0 ? `; ${whole(cell.suspect)} suspect` : ""}${mark?.text ?? ""}`;
     const describe = () => say(detail, label);
     const layers = used.filter((state) => state !== "free").map((state) => {
       const layer = el("i", { class: state });
@@ -77,7 +75,7 @@ function grid(map, detail, marks) {
     // The search explains a single address, also one that has no lease.
     const target = total === 1 ? { find: cell.prefix.replace(/^([\d.]+)\/32$|\/128$/, "$1") } : { view: "pool", id: map.pool_id, prefix: cell.prefix };
     return el("a", {
-      href: href(target), "aria-label": label, title: label, tabindex: index === 0 ? "0" : "-1",
+      href: href(target), class: cell.suspect > 0 && "suspect", "aria-label": label, title: label, tabindex: index === 0 ? "0" : "-1",
       focus: describe, pointerenter: describe,
     }, layers, mark?.badge);
   });

@@ -1,9 +1,10 @@
 // Shows the alerts of GET /api/v1/alerts, and the page's own findings about the cluster, with their remedies.
 
-import { el, keep, mark, say } from "./dom.js";
+import { el, keep, mark } from "./dom.js";
 import { names, plural } from "./format.js";
+import { section } from "./section.js";
 import { get } from "./source.js";
-import { commandLine, heading, link, note, section } from "./ui.js";
+import { commandLine, heading, link, note, prose } from "./ui.js";
 
 /**
  * @typedef {object} Alert
@@ -41,6 +42,9 @@ export const CLUSTER_LINK = { text: "Show cluster", target: { view: "cluster" } 
  * @returns {Finding["link"]}
  */
 function linkOf({ kind, subject: id }) {
+  if (kind === "POOL_WITHOUT_TABLES") {
+    return { text: "Show details", target: { find: id } }; // the subject is a BNG, or a pool if the credential is limited
+  }
   switch (kind.split("_")[0]) {
     case "ADDRESS": return { text: "Show address", target: { find: id } };
     case "POOL": return { text: "Show pool", target: { view: "pool", id } };
@@ -111,16 +115,28 @@ export function drawFindings(list, findings) {
   findings.forEach((finding, i) => {
     const item = list.children[i];
     mark(item, "class", finding.level);
-    say(item.children[0], finding.title ?? "");
-    say(item.children[1], finding.text);
+    write(item.children[0], finding.title ?? "");
+    write(item.children[1], finding.text);
   });
   return list;
 }
 
-/** @param {import("./views.js").ViewContext} context */
-export function alertsView({ signal }) {
+/**
+ * Shows a sentence of the node, and leaves the element alone if it has that text already, so that a selection stays.
+ *
+ * @param {Element} place
+ * @param {string} text
+ */
+export function write(place, text) {
+  const next = el("span", {}, prose(text));
+  if (place.textContent !== next.textContent) {
+    place.replaceChildren(...next.childNodes);
+  }
+}
+
+export function alertsView() {
   return [heading("Alerts"), section(null, async () => {
     const findings = alertFindings(await get("api/v1/alerts"), Infinity);
     return findings.length === 0 ? note("There are no alerts.") : drawFindings(el("ul", { class: "findings" }), findings);
-  }, { seconds: REFRESH_SECONDS, signal })];
+  }, REFRESH_SECONDS)];
 }

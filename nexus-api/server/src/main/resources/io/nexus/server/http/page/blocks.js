@@ -3,8 +3,9 @@
 import { parse } from "./address.js";
 import { el } from "./dom.js";
 import { names, whole } from "./format.js";
+import { section } from "./section.js";
 import { get } from "./source.js";
-import { bngLink, chip, command, link, note, poolLink, section, table, time } from "./ui.js";
+import { bngLink, chip, command, link, note, poolLink, table, time } from "./ui.js";
 
 /** @typedef {{prefix: string, pool_id: string, gateway_id: string, state: string, own_leases: number, other_leases: number, until: number}} Block */
 /** @typedef {import("./poollists.js").Column} Column */

@@ -2,14 +2,17 @@
 
 import { bngBlocksSection } from "./blocks.js";
 import { addressOf, interval, isOnApi, kindOf, labelOf, lastReport, REFRESH_SECONDS, staleness, stateChip, syncSection } from "./bngs.js";
+import { commaSeparated } from "./catalogue.js";
 import { el } from "./dom.js";
 import { whole } from "./format.js";
 import { href } from "./navigation.js";
 import { address } from "./poollists.js";
 import { refusalsSection } from "./refusals.js";
+import { section } from "./section.js";
 import { conflictTable, describe, dropTable, unreachable } from "./shadow.js";
 import { get } from "./source.js";
-import { chip, command, facts, findLink, heading, link, note, operand, poolLink, section, table, time } from "./ui.js";
+import { bngTablesSection } from "./tables.js";
+import { bngLink, chip, command, facts, findLink, heading, link, note, operand, poolLink, table, time } from "./ui.js";
 
 /** @typedef {import("./bngs.js").Bng} Bng */
 /** @typedef {import("./views.js").ViewContext} ViewContext */
@@ -28,37 +31,36 @@ export function bngView(context) {
     return note(["This BNG has no name or address. See the ", link({ view: "bngs" }, "list of BNGs"), "."]);
   }
   return [heading("BNG", id), section(null, async () => {
-    let first = await matches(id);
-    /** @type {{bngs: Bng[]}} */
-    const { bngs } = first;
+    /** @type {{bngs: Bng[], tables: import("./tables.js").BngTables[], as_of: {staleness_ms: number}[]}} */
+    const { bngs, tables, as_of: asOf } = await get(`api/v1/bngs?name_or_address=${encodeURIComponent(id)}`);
     // Leases and refusals name a BNG by its NAS-Identifier, even if the URL has its address.
     const gateway = bngs.length === 1 ? labelOf(bngs[0].identities[0]) : id;
     // The RADIUS report has nothing on a BNG that uses only the API, and a limited credential may not read it.
     const showsTraffic = !bngs.every(isOnApi) && !context.identity.scope;
     return [
-      section(null, async () => {
-        const list = first ?? await matches(id);
-        first = null;
-        return [staleness(list.as_of), statuses(id, list.bngs, context.params.get("all") === "pools")];
-      }, { seconds: REFRESH_SECONDS, signal: context.signal }),
-      showsTraffic
-        && section("Conflicts and dropped packets of the last day", () => traffic(bngs), { seconds: REFRESH_SECONDS, signal: context.signal }),
+      staleness(asOf),
+      bngs.length === 0 ? await similarNames(id) : statuses(id, bngs, context.params.get("all") === "pools"),
+      bngTablesSection(tables),
+      showsTraffic && section("Conflicts and dropped packets of the last day", () => traffic(bngs)),
       !showsTraffic && bngs.some((bng) => bng.conflicts > 0)
         && note(["The ", link({ view: "alerts" }, "alerts"), " list the current conflicts."]),
       refusalsSection({ bng: gateway }, context),
       bngBlocksSection(gateway),
       section("Allocations", () => allocations(gateway, bngs, context)),
     ];
-  })];
+  }, REFRESH_SECONDS)];
 }
 
 /**
- * Resolves to the BNGs with this name or address.
+ * Says that no BNG has this name, and suggests those whose names contain it in any case.
  *
  * @param {string} id
  */
-function matches(id) {
-  return get(`api/v1/bngs?name_or_address=${encodeURIComponent(id)}`);
+async function similarNames(id) {
+  /** @type {{matches: import("./find.js").Match[]}} */
+  const { matches } = await get(`api/v1/search?q=${encodeURIComponent(id)}`);
+  const similar = matches.filter((match) => match.kind === "BNG" && match.id !== id).map((match) => bngLink(match.id));
+  return el("p", {}, "No BNG with this name or address has a session.", similar.length > 0 && [" Did you mean ", commaSeparated(similar), "?"]);
 }
 
 /**
@@ -67,13 +69,6 @@ function matches(id) {
  * @param {boolean} showsAllPools
  */
 function statuses(id, bngs, showsAllPools) {
-  if (bngs.length === 0) {
-    return [
-      note("No BNG with this name or address has a session. Allocations may still have it as their gateway id."),
-      el("p", {}, "If that gateway has lost its sessions, release all its allocations. This also frees addresses that are in use: ",
-        command(["nexus", "release", `--all-of-bng=${id}`])),
-    ];
-  }
   return [
     bngs.length > 1 && el("p", { class: "warn" }, `${bngs.length} BNGs share this name or address.`),
     bngs.map((bng) => status(id, bng, bngs.length > 1, showsAllPools)),
@@ -131,6 +126,8 @@ function status(id, bng, isShared, showsAllPools) {
     bng.pools_without_calls.length > 0 && fault(`This BNG's calls no longer reach its addresses in ${bng.pools_without_calls.join(", ")}.`),
     bng.sync.unplaced_served > 0 && fault("Its last table has sessions that no pool has taken, in ranges that Nexus has served."),
     bng.sync.overdue_since_ms > 0 && fault("This BNG calls, but its session table is overdue."),
+    bng.tables === "OVERDUE" && fault("This BNG's session tables are overdue, so the pools that it has used reuse no addresses."),
+    bng.tables === "FAILING" && fault("No session table of this BNG has been accepted, so it is not opted in."),
     syncSection([bng]),
     bng.sync.unplaced_ranges.length > 0 && note(`The unplaced sessions lie in ${bng.sync.unplaced_ranges.join(", ")}.`),
     bng.sync.last_call_ms > 0 && el("p", {}, command(["nexus", "bng", "request-table", ...operand(labelOf(first))])),
@@ -193,6 +190,10 @@ async function allocations(gateway, bngs, { params }) {
       ["Circuit", (row) => row.circuit_id],
       ["Expires", (row) => row.expires_at && time(row.expires_at)],
     ], token ? "The part that was scanned has none." : "None."),
+    // A mistyped name has no allocations, and must not come with a command that the operator then corrects and runs.
+    bngs.length === 0 && rows.length > 0 && el("p", {},
+      "If the gateway with this id has lost its sessions, release all its allocations. This also frees addresses that are in use: ",
+      command(["nexus", "release", `--all-of-bng=${gateway}`])),
     token && el("p", {}, link({ view: "bng", id, pool, page: token }, "Next page")),
     el("p", {}, command(["nexus", "allocations", `--bng=${gateway}`, ...(pool ? [`--pool=${pool}`] : [])])),
   ];

@@ -2,8 +2,9 @@
 
 import { el } from "./dom.js";
 import { plural, span, whole } from "./format.js";
+import { section } from "./section.js";
 import { get } from "./source.js";
-import { chip, command, heading, link, note, section, table, time, viewForm } from "./ui.js";
+import { chip, command, heading, link, note, table, time, viewForm } from "./ui.js";
 
 /** @typedef {{name: string, ipv4: string, ipv6: string, source: string}} BngIdentity */
 /**
@@ -24,7 +25,7 @@ import { chip, command, heading, link, note, section, table, time, viewForm } fr
 /**
  * @typedef {Reporting & {identities: BngIdentity[], state: string, interval_too_long: boolean, sessions: number,
  *   paths: {name: string, sessions: number, last_report_ms: number, silent: boolean}[], unmeasured_sessions: number,
- *   disproved_ms: number, sync: Sync, synchronizes: boolean, duplicate_id_pools: string[], pools_without_calls: string[],
+ *   disproved_ms: number, sync: Sync, synchronizes: boolean, tables: string, duplicate_id_pools: string[], pools_without_calls: string[],
  *   pools: (Reporting & {pool_id: string})[]}} Bng
  */
 
@@ -33,14 +34,14 @@ export const REFRESH_SECONDS = 15;
 const STALE_MILLIS = 10_000;
 
 /** @param {import("./views.js").ViewContext} context */
-export function bngsView({ identity, signal }) {
+export function bngsView({ identity }) {
   return [
     heading("BNGs"),
     note(["A BNG is listed while it has a session or login, on RADIUS or the API, or while it synchronizes. ",
       !identity.scope && ["The ", link({ view: "shadow" }, "shadow report"), " shows dropped packets, conflicts and whether it is safe to cut over."]]),
     viewForm({ view: "bng" }, "Open", el("label", {}, "Name, address or gateway id",
       el("input", { name: "id", required: true, autocomplete: "off", autocapitalize: "off", spellcheck: "false" }))),
-    section(null, async () => bngTable(await get("api/v1/bngs")), { seconds: REFRESH_SECONDS, signal }),
+    section(null, async () => bngTable(await get("api/v1/bngs")), REFRESH_SECONDS),
     el("p", {}, command(["nexus", "bng", "list"])),
   ];
 }
@@ -106,7 +107,7 @@ export function kindOf(bng) {
   if (isOnApi(bng)) {
     return bng.synchronizes ? "API, synchronizes" : "API, does not synchronize";
   }
-  return bng.synchronizes ? "RADIUS, and synchronizes over the API" : "RADIUS";
+  return bng.synchronizes ? "RADIUS, and synchronizes over the API" : bng.tables ? "RADIUS, sends session tables" : "RADIUS";
 }
 
 /** @param {BngIdentity} identity */
@@ -132,8 +133,11 @@ export function stateChip(bng) {
   if (bng.sync.unplaced_served > 0 || bng.pools_without_calls.length > 0) {
     return chip("unprotected sessions", "warn");
   }
-  if (bng.sync.overdue_since_ms > 0) {
+  if (bng.sync.overdue_since_ms > 0 || bng.tables === "OVERDUE") {
     return chip("table overdue", "warn");
+  }
+  if (bng.tables === "FAILING") {
+    return chip("tables fail", "warn");
   }
   if (bng.paths.some((path) => path.silent)) {
     return chip("silent path", "warn");

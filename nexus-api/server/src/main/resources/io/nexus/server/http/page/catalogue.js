@@ -2,8 +2,10 @@
 
 import { el } from "./dom.js";
 import { percent, plural, size, whole } from "./format.js";
+import { section } from "./section.js";
 import { get } from "./source.js";
-import { chip, command, facts, groupLink, heading, link, note, poolLink, section, table } from "./ui.js";
+import { reuseNote } from "./tables.js";
+import { chip, command, facts, groupLink, heading, link, note, poolLink, table } from "./ui.js";
 
 const FIRST_ROWS = 8;
 const NAMES_SHOWN = 4;
@@ -53,17 +55,16 @@ export function poolsView(context) {
   const first = (/** @type {any[]} */ rows, /** @type {string} */ kind) => (all === kind ? rows : rows.slice(0, FIRST_ROWS));
   const more = (/** @type {any[]} */ rows, /** @type {string} */ kind) => all !== kind && rows.length > FIRST_ROWS
     && note(link({ view: "pools", all: kind }, `Show all ${whole(rows.length)}`));
-  const loading = loadGroups();
   return el("div", { class: "panels" },
     section("Pool groups, fullest first", async () => {
-      const groups = [...await loading].sort((a, b) => b.addresses.used - a.addresses.used);
+      const groups = (await loadGroups()).sort((a, b) => b.addresses.used - a.addresses.used);
       return [table(first(groups, "groups"), [
         ["Group", (group) => [groupLink(group.id), note(plural(group.pools.length, "pool"))]],
         ...UTILIZATION_COLUMNS,
       ], "No pool groups exist. Run nexus group create to add one."), more(groups, "groups")];
-    }),
+    }, REFRESH_SECONDS),
     context.identity.permissions.includes("read") && section("ISPs", async () => {
-      const [isps, groups] = await Promise.all([loadIsps(context), loading]);
+      const [isps, groups] = await Promise.all([loadIsps(context), loadGroups()]);
       const groupIds = new Set(groups.map((group) => group.id));
       return [table(first(isps, "isps"), [
         ["ISP", (isp) => [ispLink(isp.id), isp.name && note(isp.name)]],
@@ -73,7 +74,7 @@ export function poolsView(context) {
           isp.pools.length > NAMES_SHOWN && ` and ${isp.pools.length - NAMES_SHOWN} more`,
         ]],
       ], "No ISPs exist. Run nexus isp set to add one."), more(isps, "isps")];
-    }));
+    }, REFRESH_SECONDS));
 }
 
 /** @type {[name: string, cell: (poolOrGroup: any) => import("./ui.js").Content, className?: string][]} */
@@ -94,6 +95,7 @@ export function memberTable(members) {
       (each.pools ? groupLink : poolLink)(each.id),
       each.state && each.state !== "ACTIVE" && chip(each.state.toLowerCase()),
       note(each.pools ? `group of ${plural(each.pools.length, "pool")}` : each.range ?? each.cidr),
+      reuseNote(each.reuse),
     ]],
     ...UTILIZATION_COLUMNS,
   ]);
@@ -120,5 +122,5 @@ export function ispView(context) {
         note("To give the ISP another pool or group, replace POOL:"),
         command(["nexus", "isp", "set", isp.id, `--pool=${[...isp.pools, "POOL"].join(",")}`, `--if-revision=${isp.revision}`])),
     ];
-  }, { seconds: REFRESH_SECONDS, signal: context.signal })];
+  }, REFRESH_SECONDS)];
 }

@@ -52,9 +52,9 @@ export function chart(seconds, series, { label, format, height = 220, max, bare 
   let plot = null;
   const observer = new ResizeObserver(() => requestAnimationFrame(() => {
     const width = node.clientWidth;
-    if (!node.isConnected) {
+    if (plot !== null && !node.isConnected) {
       observer.disconnect();
-      plot?.destroy();
+      plot.destroy();
     } else if (plot !== null) {
       plot.setSize({ width, height });
     } else if (width > 0) {

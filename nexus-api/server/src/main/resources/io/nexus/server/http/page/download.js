@@ -2,8 +2,8 @@
 
 import { authorization, signOut } from "./credential.js";
 import { el } from "./dom.js";
+import { failure } from "./section.js";
 import { Refused } from "./source.js";
-import { failure } from "./ui.js";
 
 const TIMEOUT_MILLIS = 30_000;
 

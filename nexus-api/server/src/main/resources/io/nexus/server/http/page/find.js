@@ -1,17 +1,18 @@
 // The search view: lists what a text matches, and opens the subscriber or the address if the text names one.
 
-import { parse } from "./address.js";
 import { el } from "./dom.js";
 import { addressResult } from "./holders.js";
+import { section, UNCHANGED } from "./section.js";
 import { subscriberResult } from "./subscriber.js";
 import { names, plural } from "./format.js";
 import { refusalsSection } from "./refusals.js";
 import { get } from "./source.js";
-import { bngLink, findLink, heading, link, note, section, table } from "./ui.js";
+import { bngLink, chip, findLink, heading, link, note, table } from "./ui.js";
 
 const SPACES_MAX = 8;
 const POOLS_NAMED = 8;
 const STALE_MILLIS = 1000;
+const REFRESH_SECONDS = 5;
 
 /** @type {Record<string, string>} */
 const KINDS = { SUBSCRIBER: "Subscriber", ADDRESS: "Address", BNG: "BNG", POOL: "Pool", GROUP: "Pool group", ISP: "ISP" };
@@ -32,45 +33,60 @@ const FIELDS = { subscriber_id: "user name", mac: "MAC address", duid: "DUID", g
  * @property {import("./unitcard.js").Lease[]} leases
  */
 
+/** @typedef {{matches: Match[], queried_address: string, truncated: boolean, note: string, as_of: {staleness_ms: number}[]}} SearchResponse */
+
 /** @param {import("./views.js").ViewContext} context */
 export function searchView(context) {
   const text = context.params.get("find") ?? "";
-  return el("div", { id: "found" }, heading("Search", text), section("", () => results(text, context)));
+  let shown = "";
+  return el("div", { id: "found" }, heading("Search", text), section("", async (mayKeep) => {
+    /** @type {SearchResponse} */
+    const answer = await get(`api/v1/search?q=${encodeURIComponent(text)}`);
+    // The details include the address history, each query of which is a line in the audit log, so they are read only after a change.
+    const found = JSON.stringify([answer.matches, answer.note, stalenessOf(answer) > STALE_MILLIS]);
+    if (mayKeep && found === shown) {
+      return UNCHANGED;
+    }
+    shown = found;
+    return results(text, answer, context);
+  }, REFRESH_SECONDS));
 }
+
+/** @param {SearchResponse} answer */
+const stalenessOf = (answer) => Math.max(...answer.as_of.map((segment) => segment.staleness_ms));
 
 /**
  * @param {string} text
+ * @param {SearchResponse} answer
  * @param {import("./views.js").ViewContext} context
  */
-async function results(text, context) {
-  /** @type {{matches: Match[], truncated: boolean, note: string, as_of: {staleness_ms: number}[]}} */
-  const answer = await get(`api/v1/search?q=${encodeURIComponent(text)}`);
-  const { matches } = answer;
+async function results(text, answer, context) {
+  const { matches, queried_address: address } = answer;
   const byAddress = (/** @type {string} */ kind) => matches.filter((match) => match.kind === kind && match.field === "address");
   const addresses = byAddress("ADDRESS").slice(0, SPACES_MAX);
   const pools = byAddress("POOL");
-  const isUnowned = parse(text) !== null && addresses.length + pools.length === 0;
+  const isUnowned = address !== "" && addresses.length + pools.length === 0;
   const subscriber = namedSubscriber(text, matches);
   const others = matches.filter((match) => match !== subscriber && !addresses.includes(match));
-  const staleness = Math.max(...answer.as_of.map((segment) => segment.staleness_ms));
+  const staleness = stalenessOf(answer);
   return [
     matches.length === 0 && !isUnowned && el("p", {}, answer.note),
     answer.truncated && matches.length > 0 && el("p", { class: "warn" }, answer.note),
     isUnowned && (context.identity.scope ? el("p", {}, "No pool in the scope of this credential contains this address.")
-      : await addressResult(text, { space: "", leases: [] }, context)),
+      : await addressResult(address, { space: "", leases: [] }, context)),
     await Promise.all(addresses.map(async (match) => [
       addresses.length > 1 && el("h3", {}, `Address space ${match.space}`),
-      await addressResult(text, match, context),
+      await addressResult(address, match, context),
     ])),
     pools.length > 0 && el("p", {}, `${plural(pools.length, "pool")} in this prefix: ${names(pools.map((pool) => pool.id), POOLS_NAMED)}. `,
-      link({ view: "pools", filter: text }, "Show pools")),
+      link({ view: "pools", filter: address }, "Show pools")),
     subscriber && [
       subscriber.id !== text && el("p", {}, findLink(subscriber.id), ` matches by ${reason(subscriber)}.`),
       await subscriberResult(subscriber, context),
     ],
     others.length > 0 && [el("h3", {}, others.length < matches.length ? "Other matches" : "Matches"), matchTable(others)],
     // A subscriber whose logins have all been refused has nothing that the search could find.
-    !parse(text) && !subscriber && !matches.some((match) => match.exact) && refusalsSection({ subscriber: text }, context),
+    !address && !subscriber && !matches.some((match) => match.exact) && refusalsSection({ subscriber: text }, context),
     staleness > STALE_MILLIS && note(`This result may be up to ${Math.round(staleness / 1000)} s old.`),
   ];
 }
@@ -91,16 +107,24 @@ function namedSubscriber(text, matches) {
 function matchTable(matches) {
   const lines = (/** @type {import("./ui.js").Content[]} */ items) => items.length > 0 && items.map((item) => el("div", {}, item));
   const distinct = (/** @type {Match} */ match, /** @type {"gateway_id" | "circuit_id"} */ field) =>
-    [...new Set(match.leases.map((lease) => lease[field]))].filter(Boolean);
+    [...new Set(match.leases.filter((lease) => !isInConflict(match, lease)).map((lease) => lease[field]))].filter(Boolean);
   /** @type {[string, (match: Match) => import("./ui.js").Content][]} */
   const columns = [
     ["Match", (match) => [matchLink(match), match.name && ` (${match.name})`, note(`${KINDS[match.kind]}, by ${reason(match)}`)]],
-    ["Addresses", (match) => lines(match.leases.map((lease) => findLink(lease.address)))],
+    ["Addresses", (match) => lines(match.leases.map((lease) => [findLink(lease.address), isInConflict(match, lease) && [" ", chip("conflict", "bad")]]))],
     ["BNG", (match) => lines(distinct(match, "gateway_id").map(bngLink))],
     ["Circuit", (match) => lines(distinct(match, "circuit_id"))],
   ];
   return table(matches, matches.some((match) => match.leases.length > 0) ? columns : columns.slice(0, 1));
 }
+
+/**
+ * Returns whether the lease belongs to another subscriber, whose address the matching one uses too.
+ *
+ * @param {Match} match
+ * @param {import("./unitcard.js").Lease} lease
+ */
+const isInConflict = (match, lease) => match.kind === "SUBSCRIBER" && lease.subscriber_id !== match.id;
 
 /** @param {Match} match */
 function matchLink({ kind, id }) {

@@ -4,10 +4,11 @@
 import { contains, owned, parse } from "./address.js";
 import { el } from "./dom.js";
 import { downloadButton } from "./download.js";
-import { span } from "./format.js";
+import { clock, span } from "./format.js";
+import { failure, section } from "./section.js";
 import { get, Refused } from "./source.js";
 import { addressOf, historyWarnings, timeline, zonedTime } from "./timeline.js";
-import { bngLink, command, facts, failure, findLink, heading, link, note, operand, poolLink, section, viewForm } from "./ui.js";
+import { bngLink, command, facts, findLink, heading, link, note, operand, poolLink, viewForm } from "./ui.js";
 
 /** @typedef {import("./timeline.js").Tenure} Tenure */
 
@@ -18,6 +19,7 @@ import { bngLink, command, facts, failure, findLink, heading, link, note, operan
  * @property {string} ip
  * @property {string} [zone]
  * @property {string} [at]
+ * @property {boolean} [future] `at` has not come yet
  * @property {string[]} [time_warnings]
  * @property {{message: string}[]} [warnings]
  * @property {Tenure[]} tenures
@@ -40,7 +42,8 @@ const BROWSER_ZONE = Intl.DateTimeFormat().resolvedOptions().timeZone;
 export function historyView(context) {
   const [ip, at, zone, space] = ["ip", "at", "zone", "space"].map((name) => context.params.get(name)?.trim() ?? "");
   const question = { view: "history", ip, at, zone, space };
-  return el("div", { id: "history" },
+  // The view does not refresh, because each query of the history is a line in the audit log.
+  return el("div", { id: "history", "data-paused": ip ? `history as of ${clock(new Date())}` : null },
     heading("Who had this address?"),
     form(question),
     ip ? section("", () => answer(question, context).catch((problem) => refusal(problem, question)))
@@ -128,14 +131,22 @@ async function answer(question, context) {
  * @param {History} found
  * @param {number} instant
  */
-function verdict({ ip, zone, tenures, reservations, warnings, known_from: knownFrom }, instant) {
+function verdict({ ip, zone, future, tenures, reservations, warnings, known_from: knownFrom }, instant) {
   const subscribers = [...new Set(tenures.map((tenure) => tenure.subscriber_id))];
+  const named = subscribers.map((id, i) => [i > 0 && " and ", findLink(id)]);
+  const when = [zonedTime(instant, "UTC"), zone && zone !== "UTC" && [", which is ", zonedTime(instant, zone), zone.includes("/") && ` in ${zone}`]];
+  if (future) {
+    return [
+      el("h3", { class: "verdict" }, "This time has not come yet"),
+      el("p", {}, "Nexus has read it as ", when, ". Check the date and the time zone.", subscribers.length > 0 && [` The present holder of ${ip} is `, named, "."]),
+    ];
+  }
   const verb = warnings?.length ? "may have had" : "had";
   const isExpired = knownFrom !== undefined && instant < Date.parse(knownFrom);
   return [
-    el("h3", { class: "verdict" }, subscribers.length > 0 ? [subscribers.map((id, i) => [i > 0 && " and ", findLink(id)]), ` ${verb} ${ip}`]
+    el("h3", { class: "verdict" }, subscribers.length > 0 ? [named, ` ${verb} ${ip}`]
       : isExpired ? `The holder of ${ip} is no longer known` : `Nexus has no record of a holder of ${ip}`),
-    el("p", {}, "at ", zonedTime(instant, "UTC"), zone && zone !== "UTC" && [", which is ", zonedTime(instant, zone), zone.includes("/") && ` in ${zone}`], "."),
+    el("p", {}, "at ", when, "."),
     isExpired && subscribers.length === 0 && el("p", { class: "warn" },
       "The time is outside the retention: the history begins at ", zonedTime(knownFrom, zone), "."),
     subscribers.length > 1 && el("p", { class: "warn" }, "The records of several holders cover this time. Check the accounting of the BNGs."),

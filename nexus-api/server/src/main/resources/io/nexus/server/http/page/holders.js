@@ -1,9 +1,10 @@
 // Shows the state of an address in one address space, and its latest holders.
 
 import { el } from "./dom.js";
+import { failure } from "./section.js";
 import { historyWarnings } from "./timeline.js";
 import { getIfExists, unitCards } from "./unitcard.js";
-import { bngLink, failure, findLink, link, note, table, time } from "./ui.js";
+import { bngLink, findLink, link, note, table, time } from "./ui.js";
 
 const TENURES_SHOWN = 10;
 

@@ -3,8 +3,9 @@
 import { el } from "./dom.js";
 import { names, whole } from "./format.js";
 import { missingNodes, refusalsSection } from "./refusals.js";
+import { section } from "./section.js";
 import { get } from "./source.js";
-import { bngLink, chip, command, findLink, heading, link, note, poolLink, section, table, time, viewForm } from "./ui.js";
+import { bngLink, chip, command, findLink, heading, link, note, poolLink, prose, table, time, viewForm } from "./ui.js";
 
 const REFRESH_SECONDS = 15;
 const PANEL_ROWS = 5;
@@ -81,7 +82,7 @@ export function eventsView(context) {
   return el("div", { class: "journal" },
     heading("Events"),
     viewForm({ view: "events" }, "Show", [choice("Kind", "kind", TOPICS, topic), choice("Period", "since", PERIODS, since)]),
-    topic !== "refusals" && section(null, events, { seconds: REFRESH_SECONDS, signal: context.signal }),
+    topic !== "refusals" && section(null, events, REFRESH_SECONDS),
     (topic === "" || topic === "refusals") && refusalsSection({ since, limit: String(REFUSAL_ROWS) }, context));
 }
 
@@ -96,11 +97,11 @@ export function eventsPanel(context) {
     const events = /** @type {ClusterEvent[]} */ (answer.events);
     return [
       events.length === 0 ? note("Nothing happened in the last 24 hours.")
-        : el("ul", { class: "recent" }, events.map((event) => el("li", {}, time(event.at_ms), el("span", { class: KINDS.get(event.kind)?.[1] }, event.message)))),
+        : el("ul", { class: "recent" }, events.map((event) => el("li", {}, time(event.at_ms), el("span", { class: KINDS.get(event.kind)?.[1] }, prose(event.message))))),
       missingNodes(answer.missing_nodes),
       el("p", {}, link({ view: "events" }, "All events and refused logins")),
     ];
-  }, { seconds: REFRESH_SECONDS, signal: context.signal }) : null;
+  }, REFRESH_SECONDS) : null;
 }
 
 /** @param {ClusterEvent} event whose kind may come from a newer node */
@@ -117,7 +118,7 @@ function kindChip(event) {
 function describe(event) {
   const [name, toLink] = event.address ? [event.address, findLink] : event.pool_id ? [event.pool_id, poolLink] : [event.bng, bngLink];
   const start = name ? event.message.indexOf(` ${name} `) + 1 : 0;
-  return start === 0 ? event.message : [event.message.slice(0, start), toLink(name), event.message.slice(start + name.length)];
+  return start === 0 ? prose(event.message) : [prose(event.message.slice(0, start)), toLink(name), prose(event.message.slice(start + name.length))];
 }
 
 /**

@@ -1,7 +1,7 @@
 // The page: asks its node for the cluster, the pools and what went on, and shows each answer with its age.
 
 import { activity } from "./activity.js";
-import { drawFindings } from "./alerts.js";
+import { CLUSTER_LINK, drawFindings, write } from "./alerts.js";
 import { el, keep, mark, say } from "./dom.js";
 import { clock, span } from "./format.js";
 import { health } from "./health.js";
@@ -75,12 +75,14 @@ function drawState() {
   const { level, headline, findings } = silent
     ? { level: "bad", headline: `${model?.self.name ?? "This node"} ${heard.refusal ? "refuses this page" : "is not responding"}`, findings: [{ level: "note", text: silence() }] }
     : health({ ...model, alertsFailed: alertsHeard.silentSince > 0 });
-  say(state.querySelector("h2"), headline);
+  write(state.querySelector("h2"), headline);
   mark(state, "class", level);
   mark(document.body, "class", silent ? "old" : "");
   drawFindings(state.querySelector("ul"), findings);
+  drawFindings(part("cluster-findings"), findings.filter(({ link }) => link === CLUSTER_LINK).map((finding) => ({ ...finding, link: undefined })));
   const others = silent && model ? model.nodes.filter((node) => !node.self && isUp(node) && pageOf(node)) : [];
-  keep(state.querySelector("nav"), others, (node) => node.node_id, (node) => el("a", { href: pageOf(node) }, `Open ${node.name}`));
+  keep(state.querySelector("nav"), others, (node) => node.node_id, (node) => el("a", {}, `Open ${node.name}`),
+    (anchor, node) => mark(anchor, "href", pageOf(node)));
 }
 
 function silence() {
@@ -94,7 +96,8 @@ function silence() {
 
 function drawAge() {
   const node = model === null ? "" : `${model.self.name}, ${status.version}, up for ${span(status.uptime_seconds)}`;
-  const old = heard.at === 0 ? "" : Date.now() - heard.at < SILENT_MILLIS ? "live" : `${span((Date.now() - heard.at) / 1000)} old`;
+  const view = document.querySelector("[data-paused]")?.dataset.paused ?? "live";
+  const old = heard.at === 0 ? "" : Date.now() - heard.at < SILENT_MILLIS ? view : `${span((Date.now() - heard.at) / 1000)} old`;
   say(part("heard"), [node, old].filter(Boolean).join(" · "));
   if (heard.silentSince > 0) {
     drawState();
@@ -136,4 +139,5 @@ const firstPolls = Promise.allSettled([heard.first, poolsHeard.first]);
 startViews({ identity, model: () => model, firstPolls, reloadPools }, (name, params) => {
   part("find").elements.find.value = params.get("find") ?? "";
   table.show(params.get("filter") ?? "");
+  draw(); // the links to other nodes lead to the same view
 });

@@ -47,7 +47,6 @@ function shownPool(pool, segment, busy, pressures, groupsByPool) {
     groups: groupsByPool.get(pool.id) ?? [],
     full,
     fullIn: full ? 0 : (pool.forecast.full_in_seconds ?? Infinity),
-    space: pool.space === "default" ? "" : pool.space,
   };
 }
 

@@ -11,10 +11,10 @@ function make(node) {
   return el("li", {}, el("i", { class: `swatch c${node.color}` }), name, el("span", { class: "state" }), el("span", { class: "work" }));
 }
 
-/** Where the node serves this same page; empty where its address is none for a browser. */
+/** Returns the URL of the current view on this node, or "" if a browser cannot use the node's address. */
 export function pageOf(node) {
   try {
-    const page = new URL(`${location.protocol}//${node.http_addr}/`);
+    const page = new URL(`${location.protocol}//${node.http_addr}/${location.search}`);
     return page.host && page.hostname !== "0.0.0.0" ? page.href : "";
   } catch {
     return "";
@@ -34,5 +34,5 @@ function update(row, node) {
 export function nodes(section) {
   const list = el("ul");
   section.querySelector(".list").append(list);
-  return (model) => keep(list, model.nodes, (node) => `${node.node_id} ${node.color} ${node.http_addr}`, make, update);
+  return (model) => keep(list, model.nodes, (node) => `${node.node_id} ${node.color} ${pageOf(node)}`, make, update);
 }

@@ -4,15 +4,20 @@ import { mapSection } from "./addressmap.js";
 import { commaSeparated, ispLink, loadGroups, loadIsps, loadPools, memberTable } from "./catalogue.js";
 import { el } from "./dom.js";
 import { plural, span, whole } from "./format.js";
-import { allocationsSection, blocksSection, reservationsSection } from "./poollists.js";
+import { allocationsSection, blocksSection, reservationsSection, suspectsSection } from "./poollists.js";
 import { refusalsSection } from "./refusals.js";
 import { remedies } from "./remedies.js";
+import { section } from "./section.js";
 import { get } from "./source.js";
-import { facts, groupLink, heading, link, note, section, time } from "./ui.js";
+import { reuseSection } from "./tables.js";
+import { facts, groupLink, heading, link, note, prose, time } from "./ui.js";
 import { usageSection } from "./usage.js";
 
 /** @typedef {import("./views.js").ViewContext} ViewContext */
 /** @typedef {import("./ui.js").Content} Content */
+
+/** All parts of the view load together, so that its counts, its map and its lists show the same moment. */
+const REFRESH_SECONDS = 15;
 
 /** @param {ViewContext} context */
 export function poolView(context) {
@@ -30,7 +35,7 @@ export function poolView(context) {
 /** @param {{learning?: {phase: string, summary: string}}} pool */
 function lostWrites({ learning }) {
   return learning !== undefined
-    && el("p", { class: learning.phase === "LEARNING" ? "bad" : "warn" }, `This pool may have lost writes. ${learning.summary}`);
+    && el("p", { class: learning.phase === "LEARNING" ? "bad" : "warn" }, prose(`This pool may have lost writes. ${learning.summary}`));
 }
 
 /** @param {any} pool */
@@ -80,21 +85,27 @@ function view(kind, context, load, describe) {
   const body = section("", async () => {
     const loaded = await load(id);
     const hasBlocks = loaded.block_length > 0;
-    const map = () => !params.has("list") && mapSection(id, prefix, hasBlocks);
-    const lists = () => [hasBlocks && blocksSection(id, params), allocationsSection(id, params), kind === "Pool" && reservationsSection(id, params)];
+    const map = () => !params.has("list") && mapSection({ view: params.get("view") ?? "", id, prefix }, hasBlocks);
+    const lists = () => [
+      hasBlocks && blocksSection(id, params),
+      allocationsSection(id, params),
+      kind === "Pool" && reservationsSection(id, params),
+      params.has("list") && suspectsSection(id, params),
+    ];
     if (isPart) {
       return [map(), lists()];
     }
     const parts = describe(loaded);
     return [
       parts.top,
-      usageSection(id, context, parts.isInGroup ?? false),
+      usageSection(id, parts.isInGroup ?? false),
+      reuseSection(loaded.reuse),
       mayRead ? map() : note("The map and the lists need the reader role."),
       el("div", { class: "panels" }, section("Settings", parts.settings), section("Make room", parts.remedies)),
       refusalsSection({ pool: id }, context),
       mayRead && lists(),
     ];
-  });
+  }, REFRESH_SECONDS);
   body.classList.add("pool-view");
   return [heading(kind, isPart ? [link({ view: params.get("view") ?? "", id }, id), prefix && ` · ${prefix}`] : id), body];
 }

@@ -2,8 +2,9 @@
 
 import { blockColumns } from "./blocks.js";
 import { el } from "./dom.js";
+import { section } from "./section.js";
 import { get } from "./source.js";
-import { bngLink, findLink, link, poolLink, section, table, time } from "./ui.js";
+import { bngLink, findLink, link, poolLink, table, time } from "./ui.js";
 
 const PREVIEW_ROWS = 10;
 const PAGE_ROWS = 50;
@@ -23,6 +24,25 @@ export function allocationsSection(id, params) {
       ["Expires", (row) => [row.expires_at ? time(row.expires_at) : row.alloc_type === "permanent" ? "never" : "with its session", row.state === "offered" && " (offer)"]],
       ...(params.get("view") === "group" ? [/** @type {Column} */ (["Pool", (row) => poolLink(row.pool_id)])] : []),
     ]);
+}
+
+/**
+ * Lists the suspect addresses, each with the lease that has ended.
+ *
+ * @param {string} id a pool or pool group
+ * @param {URLSearchParams} params
+ */
+export function suspectsSection(id, params) {
+  return pagedSection("Suspects", id, params, async (query) => {
+    const page = await get(`api/v1/pools/${encodeURIComponent(id)}/allocations?suspect=true&${query}`);
+    return { ...page, suspects: page.allocations };
+  }, [
+    ["Address", (row) => findLink(address(row.ip, row.prefix))],
+    ["Possibly still used by", (row) => findLink(row.subscriber_id)],
+    ["BNG", (row) => row.gateway_id && bngLink(row.gateway_id)],
+    ["Circuit", (row) => row.circuit_id],
+    ["Pool", (row) => poolLink(row.pool_id)],
+  ]);
 }
 
 /**

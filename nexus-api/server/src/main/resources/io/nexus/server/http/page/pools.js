@@ -4,6 +4,7 @@ import { overlap, owned, parse } from "./address.js";
 import { el, keep, mark, say } from "./dom.js";
 import { names, percent, plural, rate, size, span } from "./format.js";
 import { pressure } from "./model.js";
+import { remember, remembered } from "./navigation.js";
 import { inOneLine } from "./states.js";
 import { poolLink } from "./ui.js";
 
@@ -19,7 +20,7 @@ const COLUMNS = [
   { key: "count", name: "Leased", by: (a, b) => a.addresses.leased - b.addresses.leased, down: true, number: true },
   { key: "begun", name: "New /s", by: (a, b) => a.begun - b.begun, down: true, number: true },
   { key: "net", name: "Net change /h", by: (a, b) => a.net - b.net, down: true, number: true },
-  { key: "full", name: "Full in", by: (a, b) => (a.fullIn === b.fullIn ? b.addresses.used - a.addresses.used : a.fullIn - b.fullIn), number: true },
+  { key: "full", name: "Full at this rate in", by: (a, b) => (a.fullIn === b.fullIn ? b.addresses.used - a.addresses.used : a.fullIn - b.fullIn), number: true },
   { key: "owner", name: "Leader", by: (a, b) => text(a.owner?.name ?? "", b.owner?.name ?? "") || a.segment - b.segment },
 ];
 
@@ -43,14 +44,15 @@ export function pools(section, isLimited) {
     head.append(el("th", { scope: "col", class: column.key + (column.number ? " number" : "") },
       el("button", { type: "button", click: sort }, column.name)));
   }
-  filter.addEventListener("input", () => {
-    rows = FIRST_ROWS;
+  filter.addEventListener("input", () => showRows(FIRST_ROWS));
+  more.addEventListener("click", () => showRows(rows + MORE_ROWS));
+
+  /** @param {number} count */
+  function showRows(count) {
+    rows = count;
+    remember({ poolFilter: filter.value, poolRows: rows });
     draw();
-  });
-  more.addEventListener("click", () => {
-    rows += MORE_ROWS;
-    draw();
-  });
+  }
 
   function draw() {
     COLUMNS.forEach((column, i) => mark(head.children[i], "aria-sort",
@@ -71,10 +73,10 @@ export function pools(section, isLimited) {
       all = model.pools;
       draw();
     },
-    /** Shows those that match. */
+    /** Shows the pools that match the words, unless the user has returned to a view in which they had changed the filter. */
     show(words) {
-      filter.value = words;
-      rows = FIRST_ROWS;
+      filter.value = remembered().poolFilter ?? words;
+      rows = remembered().poolRows ?? FIRST_ROWS;
       draw();
     },
   };
@@ -120,7 +122,7 @@ function update(row, pool) {
   const state = pool.state === "ACTIVE" ? "" : pool.state.toLowerCase();
   const given = pool.cidr.includes(":") ? `allocates /${pool.prefix}` : "";
   const groups = pool.groups.length > 0 && `${pool.groups.length > 1 ? "groups" : "group"} ${names(pool.groups, 2)}`;
-  say(name.lastChild, [pool.range ?? pool.cidr, given, groups, pool.space && `space ${pool.space}`, state].filter(Boolean).join(" · "));
+  say(name.lastChild, [pool.range ?? pool.cidr, given, groups, pool.space !== "default" && `space ${pool.space}`, state].filter(Boolean).join(" · "));
 
   const [leasedBar, withheldBar, ...ticks] = use.firstChild.children;
   const { leased, withheld, used } = pool.addresses;

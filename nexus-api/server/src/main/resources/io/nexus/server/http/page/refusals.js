@@ -2,8 +2,9 @@
 
 import { el } from "./dom.js";
 import { whole } from "./format.js";
+import { section } from "./section.js";
 import { get } from "./source.js";
-import { bngLink, commandLine, findLink, groupLink, note, poolLink, section, table, time } from "./ui.js";
+import { bngLink, commandLine, findLink, groupLink, note, poolLink, prose, table, time } from "./ui.js";
 
 const REFRESH_SECONDS = 15;
 const ROWS_MAX = 20;
@@ -43,7 +44,7 @@ export function refusalsSection(filter, context) {
       refusalTable(answer.refusals),
       answer.truncated && note(`Only the latest ${whole(answer.refusals.length)} are shown.`),
     ];
-  }, { seconds: REFRESH_SECONDS, signal: context.signal });
+  }, REFRESH_SECONDS);
   node.classList.add("refusals");
   return node;
 }
@@ -60,6 +61,6 @@ function refusalTable(refusals) {
     ["Subscriber", (row) => row.subscriber_id && findLink(row.subscriber_id)],
     ["BNG", (row) => row.bng && bngLink(row.bng)],
     ["Pool", (row) => row.pool_id && (row.reason === "NO_SUCH_POOL" ? row.pool_id : (row.is_group ? groupLink : poolLink)(row.pool_id))],
-    ["Reason", (row) => [el("b", {}, row.reason), note(`${row.message} ${row.advice}`), row.remedy && commandLine(row.remedy)], "wide"],
+    ["Reason", (row) => [el("b", {}, row.reason), note(prose(`${row.message} ${row.advice}`)), row.remedy && commandLine(row.remedy)], "wide"],
   ], "No login or allocation was refused recently.");
 }

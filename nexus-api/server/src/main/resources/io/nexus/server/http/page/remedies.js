@@ -57,7 +57,7 @@ function likeOptions(pool) {
   return [
     pool.cidr.includes(":") && `--prefix-length=${pool.prefix}`,
     pool.block_length && `--block-length=${pool.block_length}`,
-    pool.space && pool.space !== "default" && `--space=${pool.space}`,
+    pool.space !== "default" && `--space=${pool.space}`,
     pool.ttl && `--ttl=${pool.ttl}`,
     pool.dns && `--dns=${pool.dns.join(",")}`,
     pool.all_addresses && "--all-addresses",
@@ -74,9 +74,8 @@ function likeOptions(pool) {
 function doubled(pool, allPools) {
   const [address, length] = pool.cidr.split("/");
   const wider = parse(`${address}/${length - 1}`);
-  const spaceOf = (/** @type {any} */ each) => each.space || "default";
   if (pool.range || pool.shrinking || wider === null || pool.prefix - wider.length > UNIT_BITS_MAX
-    || allPools.some((other) => other.id !== pool.id && spaceOf(other) === spaceOf(pool) && overlap(owned(other), wider))) {
+    || allPools.some((other) => other.id !== pool.id && other.space === pool.space && overlap(owned(other), wider))) {
     return "";
   }
   const [width, radix, separator] = wider.bits === 32 ? [8, 10, "."] : [16, 16, ":"];

@@ -3,8 +3,9 @@
 import { addressOf, REFRESH_SECONDS } from "./bngs.js";
 import { el } from "./dom.js";
 import { span, whole } from "./format.js";
+import { section } from "./section.js";
 import { get } from "./source.js";
-import { bngLink, chip, command, commandLine, findLink, heading, link, note, poolLink, section, table, time, viewForm } from "./ui.js";
+import { bngLink, chip, command, commandLine, findLink, heading, link, note, poolLink, table, time, viewForm } from "./ui.js";
 
 /** @typedef {{subscriber_id: string, bng: string, session_id: string}} Party */
 /** @typedef {{address: string, pool_id: string, holder: Party, reporter: Party, state: string, last_ms: number}} Conflict */
@@ -35,7 +36,7 @@ const ROWS_MAX = 100;
 const CONFLICT_STATES = { LASTING: ["lasting", "bad"], RECLAIM_REFUSED: ["reclaim refused", "bad"], HOLDER_SILENT: ["holder silent", "warn"], ENDED: ["ended", ""] };
 
 /** @param {import("./views.js").ViewContext} context */
-export function shadowView({ identity, params, signal }) {
+export function shadowView({ identity, params }) {
   if (identity.scope) {
     return [heading("Shadow report"), note("The report mixes the traffic of all pools, so it needs a credential without limits.")];
   }
@@ -43,7 +44,7 @@ export function shadowView({ identity, params, signal }) {
   return [
     heading("Shadow report"),
     viewForm({ view: "shadow" }, "Show", el("label", {}, "Period, such as 30m, 12h or 7d", el("input", { name: "since", value: since, required: true }))),
-    section(null, async () => reportContent(await get(`api/v1/radius/report?since=${encodeURIComponent(since)}`)), { seconds: REFRESH_SECONDS, signal }),
+    section(null, async () => reportContent(await get(`api/v1/radius/report?since=${encodeURIComponent(since)}`)), REFRESH_SECONDS),
     el("p", {}, command(["nexus", "radius", "report", `--since=${since}`])),
   ];
 }

@@ -2,7 +2,7 @@
 
 import { el } from "./dom.js";
 import { size } from "./format.js";
-import { commandLine } from "./ui.js";
+import { commandLine, prose } from "./ui.js";
 
 /**
  * The AddressCounts of the API.
@@ -32,7 +32,7 @@ export function inOneLine(counts) {
  */
 export function waits(counts, id) {
   return counts.withheld_for.map((wait) => el("p", { class: "note" },
-    wait.pool_id === id ? "" : `In pool ${wait.pool_id}, `, wait.summary, endCommand(wait.command)));
+    wait.pool_id === id ? "" : `In pool ${wait.pool_id}, `, prose(wait.summary), endCommand(wait.command)));
 }
 
 /** @param {string} command ends a wait; empty if no command does */

@@ -1,9 +1,10 @@
 // Answers "why is this customer offline?" with one subscriber's records, lines, sessions and refused logins.
 
 import { el } from "./dom.js";
+import { failure } from "./section.js";
 import { getIfExists, remedy, unitCards } from "./unitcard.js";
 import { refusalsSection } from "./refusals.js";
-import { bngLink, facts, failure, findLink, link, note, operand, time } from "./ui.js";
+import { bngLink, facts, findLink, link, note, operand, time } from "./ui.js";
 
 /** The search lists at most this many leases of one user name. */
 const LEASES_MAX = 32;
@@ -31,6 +32,7 @@ export async function subscriberResult({ id, leases }, context) {
   // If many lines share the user name, the other lines and the session record belong to other customers.
   const isShared = all.length > LEASES_MAX;
   const units = isShared ? all.filter((unit) => leases.some((lease) => lease.address.split("/")[0] === unit.ip)) : all;
+  const hasOwnLease = leases.some((lease) => lease.subscriber_id === id);
   return [
     problems.slice(0, 1).map(failure),
     customer && facts([
@@ -41,10 +43,12 @@ export async function subscriberResult({ id, leases }, context) {
       ["Provisioned circuit", customer.circuit_id],
       ["Provisioned MAC address", customer.mac],
     ]),
-    leases.length === 0 && el("p", {}, "This subscriber has no allocations."),
+    !hasOwnLease && el("p", {}, "This subscriber has no allocations."),
+    leases.filter((lease) => lease.subscriber_id !== id).map((lease) => el("p", { class: "bad" },
+      "A session of this subscriber is in conflict: it uses ", findLink(lease.address), ", which is allocated to ", findLink(lease.subscriber_id), ".")),
     isShared && note("Many lines share this user name. Only the matching ones are shown."),
     unitCards(leases, units, context),
-    leases.length === 0 && remedy("Ask what a login would get now",
+    !hasOwnLease && remedy("Ask what a login would get now",
       ["nexus", "explain", `--pool=${units[0]?.pool_id ?? "POOL"}`, ...operand(id)]),
     session && !isShared && [el("h3", {}, "Session record"), facts([
       ["State", session.state],

@@ -48,7 +48,8 @@ function offsetAt(date, zone) {
 }
 
 /**
- * Returns a time with its offset, such as "2026-03-01 14:05:00 +01:00". The time field accepts this form.
+ * Returns a time with its offset, such as "2026-03-01 14:05:00.250 +01:00". The time field accepts this form. It has the milliseconds,
+ * because a query for the whole second at which a period begins would miss that period.
  *
  * @param {string | number} when
  * @param {string} [zone] a region, "UTC" or an offset
@@ -58,7 +59,7 @@ export function zonedTime(when, zone = "UTC") {
   const offset = offsetAt(date, zone);
   const [hours = 0, minutes = 0, seconds = 0] = offset.slice(1).split(":").map(Number);
   const shift = (offset.startsWith("-") ? -1000 : 1000) * (hours * 3600 + minutes * 60 + seconds);
-  const local = new Date(date.getTime() + shift).toISOString().replace("T", " ").replace(/\.\d+Z$/, "");
+  const local = new Date(date.getTime() + shift).toISOString().replace("T", " ").replace(/(\.000)?Z$/, "");
   return el("time", { datetime: date.toISOString(), title: date.toISOString() }, `${local} ${offset || "UTC"}`);
 }
 

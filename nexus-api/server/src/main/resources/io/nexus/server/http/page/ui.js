@@ -1,9 +1,8 @@
 // The building blocks of the views. All of them insert a string as text.
 
-import { el, mark } from "./dom.js";
+import { el } from "./dom.js";
 import { moment } from "./format.js";
 import { go, href } from "./navigation.js";
-import { Refused } from "./source.js";
 
 /** @typedef {Node | string | null | undefined | false | 0} Part a part that is not a node or text is left out */
 /** @typedef {Part | ContentList} Content */
@@ -52,45 +51,19 @@ export function time(when) {
   return el("time", { datetime: date.toISOString(), title: date.toISOString() }, moment(date));
 }
 
-/** @param {unknown} problem the rejection of a request */
-export function failure(problem) {
-  if (!(problem instanceof Refused || problem instanceof DOMException || /fetch|network|load failed/i.test(String(problem)))) {
-    reportError(problem); // a fault of the page, not of the node
-  }
-  return el("p", { class: "bad", role: "alert" },
-    problem instanceof Refused ? `Request failed: ${problem.message}` : "The node did not respond. Try again.");
-}
-
 /**
- * Returns a section whose content comes from the API. It is `aria-busy` until the first content has arrived.
+ * Returns a sentence of the node for display: text between backticks becomes code, and a time in UTC appears in the browser's time zone.
  *
- * @param {Content} title
- * @param {() => Promise<Content>} load
- * @param {{seconds: number, signal: AbortSignal}} [refresh] loads the content again while the view is open. A refresh
- *   waits while the user works in the section, and stops at a 403, because each one is a line in the audit log.
+ * @param {string} text
+ * @returns {Content}
  */
-export function section(title, load, refresh) {
-  const body = el("div", {}, note("Loading …"));
-  const node = el("section", { "aria-busy": "true" }, title && el("h3", {}, title), body);
-  const isInUse = () => body.contains(document.activeElement) || (getSelection()?.isCollapsed === false && getSelection()?.containsNode(body, true));
-
-  async function update() {
-    let isDenied = false;
-    if (node.hasAttribute("aria-busy") || !(document.hidden || isInUse())) {
-      const content = await load().catch((problem) => {
-        isDenied = problem instanceof Refused && problem.status === 403;
-        return failure(problem);
-      });
-      body.replaceChildren(...el("div", {}, content).childNodes);
-      mark(node, "aria-busy", null);
+export function prose(text) {
+  return text.split(/(`[^`]+`|(?<=^|[ (])\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?Z)/).map((part, index) => {
+    if (index % 2 === 0) {
+      return part;
     }
-    if (refresh && !isDenied) {
-      setTimeout(() => refresh.signal.aborted || update(), refresh.seconds * 1000);
-    }
-  }
-
-  update();
-  return node;
+    return part.startsWith("`") ? el("code", {}, part.slice(1, -1)) : Number.isNaN(Date.parse(part)) ? part : time(part);
+  });
 }
 
 /**

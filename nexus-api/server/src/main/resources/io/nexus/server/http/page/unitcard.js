@@ -1,10 +1,9 @@
 // Shows one address or delegated prefix of a search result: its explanation, its line, its sessions and the remedies.
 
 import { el } from "./dom.js";
-import { moment } from "./format.js";
 import { get, Refused } from "./source.js";
 import { endCommand } from "./states.js";
-import { bngLink, chip, command, facts, findLink, link, operand, poolLink, table, time } from "./ui.js";
+import { bngLink, chip, command, facts, findLink, link, operand, poolLink, prose, table, time } from "./ui.js";
 
 /** @type {Record<string, string>} */
 const SESSION_STATES = { CLAIM: "on the API", OPEN: "online", PENDING: "accepted, not reported yet", CONFLICT: "conflict", UNLISTED: "not listed singly" };
@@ -27,7 +26,7 @@ const SESSION_STATES = { CLAIM: "on the API", OPEN: "online", PENDING: "accepted
  * @property {number} renewed_at_ms
  * @property {number} expires_at_ms
  * @property {boolean} bng_synchronizes
- * @property {{id: string, state: string, bng: string, last_seen_ms: number}[]} sessions
+ * @property {{id: string, state: string, bng: string, last_seen_ms: number, subscriber_id: string}[]} sessions
  */
 
 /**
@@ -113,6 +112,7 @@ function leaseDetails(lease) {
     ]),
     lease.sessions.length > 0 && table(lease.sessions, [
       ["Session", (session) => session.id],
+      ["Subscriber", (session) => session.state === "CONFLICT" && !session.subscriber_id ? "another one" : findLink(session.subscriber_id || lease.subscriber_id)],
       ["State", (session) => chip(SESSION_STATES[session.state], session.state === "CONFLICT" ? "bad" : session.state === "OPEN" ? "good" : "")],
       ["BNG", (session) => session.bng && bngLink(session.bng)],
       ["Last packet", (session) => session.last_seen_ms > 0 ? time(session.last_seen_ms) : ""],
@@ -127,8 +127,8 @@ function remedies(lease) {
   const disconnect = ["nexus", "disconnect", lease.address, ...(lease.space === "default" ? [] : [`--space=${lease.space}`])];
   const holder = [lease.duid && `--duid=${lease.duid}`, lease.iaid ? `--iaid=${lease.iaid}` : ""].filter(Boolean);
   return [
-    has("CONFLICT") && remedy("End the other line's session", [...disconnect, "--in-conflict"]),
-    has("OPEN") && remedy("Make the line log in again", disconnect),
+    has("CONFLICT") && remedy("End the session that is in conflict", [...disconnect, "--in-conflict"]),
+    has("OPEN") && remedy("Make the holder's line log in again", disconnect),
     lease.bng_synchronizes && remedy("End the session at the BNG's next call", disconnect),
     has("CLAIM") && lease.expires_at_ms > 0 && remedy("End the session at its next renewal", disconnect),
     // A release does not end a session, so the next holder would share the address with it.
@@ -156,11 +156,6 @@ function sentence(why, subscriber) {
   // A short id may also occur inside a word, so it counts only where the node's sentences name a subscriber.
   const at = [...text.matchAll(/(?: to| by|[,:]) /g)].map((match) => match.index + match[0].length)
     .find((index) => subscriber && text.startsWith(subscriber, index));
-  return at === undefined ? localTimes(text)
-    : [localTimes(text.slice(0, at)), findLink(subscriber), localTimes(text.slice(at + subscriber.length))];
-}
-
-/** @param {string} text */
-function localTimes(text) {
-  return text.replace(/(?<= (?:until|by) )\d{4}-\d\d-\d\dT[\d:.]+Z/g, (utc) => (Number.isNaN(Date.parse(utc)) ? utc : moment(new Date(utc))));
+  return at === undefined ? prose(text)
+    : [prose(text.slice(0, at)), findLink(subscriber), prose(text.slice(at + subscriber.length))];
 }

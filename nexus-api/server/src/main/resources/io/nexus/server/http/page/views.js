@@ -9,9 +9,10 @@ import { el, mark } from "./dom.js";
 import { searchView } from "./find.js";
 import { historyView } from "./history.js";
 import { eventsView } from "./journal.js";
-import { href, onNavigate } from "./navigation.js";
+import { href, onNavigate, remembered } from "./navigation.js";
 import { overview } from "./overview.js";
 import { groupView, poolView } from "./pool.js";
+import { settled } from "./section.js";
 import { shadowView } from "./shadow.js";
 import { note } from "./ui.js";
 
@@ -24,9 +25,9 @@ import { note } from "./ui.js";
  */
 
 /**
- * The argument of a view's `render`. The signal aborts when the user leaves the view.
+ * The argument of a view's `render`.
  *
- * @typedef {Session & {params: URLSearchParams, signal: AbortSignal}} ViewContext
+ * @typedef {Session & {params: URLSearchParams}} ViewContext
  */
 
 /**
@@ -72,15 +73,15 @@ export function startViews(session, onShown) {
   const isAllowed = (/** @type {View} */ view) => !view.needs || session.identity.permissions.includes(view.needs);
   tabs.append(...[...VIEWS].filter(([name, view]) => view.tab === name && isAllowed(view))
     .map(([name, view]) => el("a", { href: href({ view: name }), "data-tab": name }, view.title)));
-  let current = new AbortController();
+  let visits = 0;
 
-  onNavigate((params, byUser) => {
-    current.abort();
-    current = new AbortController();
+  onNavigate(async (params, byUser) => {
+    const visit = ++visits;
+    const { scrollY = 0 } = remembered();
     const name = params.get("view") ?? (params.get("find") ? "search" : "overview");
     const view = VIEWS.get(name);
     const content = view === undefined ? note("This page has no such view.")
-      : isAllowed(view) ? view.render?.({ ...session, params, signal: current.signal })
+      : isAllowed(view) ? view.render?.({ ...session, params })
       : note(`The ${session.identity.role} role cannot open this view. It needs the reader role.`);
     place.replaceChildren(...el("div", {}, content).childNodes);
     mark(document.body, "data-view", view ? name : "");
@@ -95,6 +96,10 @@ export function startViews(session, onShown) {
     if (byUser) {
       document.querySelector("main")?.focus({ preventScroll: true });
       scrollTo(0, 0);
+    }
+    await Promise.all([session.firstPolls, settled(place)]);
+    if (scrollY > 0 && visit === visits) {
+      scrollTo(0, scrollY);
     }
   });
 }
