@@ -10,13 +10,6 @@ const STANDINGS = {
   LEAVING: "is leaving: its replicas are moving to other nodes",
   REMOVED: "was removed from the cluster",
 };
-const SILENT = "does not answer: ";
-/** The kinds of the status's warnings that the alerts cover in more detail. */
-const ALERTED = [
-  "LINK_BROKEN",
-  "DISK_STALLED", "POOL_LEARNING", "BNG_REPORTS", "CLOCK_UNCONFIRMED", "LOG_AHEAD", "CREDENTIAL_EXPIRY", "CERTIFICATE_EXPIRY",
-  "RADIUS_UPSTREAM_SILENT",
-];
 const CONDITIONS = {
   stopped: "stopped on this node. See the node's log for the cause",
   suspect: "the local replica differs from the Raft log and is being repaired",
@@ -27,25 +20,30 @@ const CONDITIONS = {
 };
 
 /**
- * @returns the worst problem as a headline, or that there is none, and the findings of alerts.js, the worst first
+ * Within one level, a node that is down comes first, because it is the cause of many other findings.
+ *
+ * @returns the worst problem as a headline, or that there is none; the findings of alerts.js, the worst first; and as `ofCluster`
+ *   those of them that concern the nodes and segments
  */
 export function health(cluster) {
   // A single-replica segment without pools needs no leader.
   const model = { ...cluster, segments: cluster.segments.filter((segment) => segment.condition !== "unused") };
   const order = { bad: 0, warn: 1, note: 2 };
+  const alerted = alerts(model);
   const findings = [
-    ...[...ownNode(model), ...owners(model), ...copies(model)].map(aboutCluster),
-    ...alerts(model),
-    ...nodes(model).map(aboutCluster),
+    ...[...ownNode(model), ...nodes(model), ...owners(model), ...copies(model)].map(aboutCluster),
+    ...alerted,
     ...told(model),
   ].sort((a, b) => order[a.level] - order[b.level]);
+  const ofCluster = findings.filter((finding) => finding.link === CLUSTER_LINK || !alerted.includes(finding))
+    .map((finding) => ({ ...finding, link: undefined }));
   const level = findings[0]?.level ?? "good";
   if (level !== "bad") {
-    return { level: level === "warn" || !model.status.ready ? "warn" : "good", headline: headline(model), findings };
+    return { level: level === "warn" || !model.status.ready ? "warn" : "good", headline: headline(model), findings, ofCluster };
   }
   const [first, ...rest] = findings;
   const [title, text = ""] = first.title ? [first.title, first.text] : first.text.split(/\. (.*)/s);
-  return { level, headline: title.replace(/\.$/, ""), findings: [{ ...first, level: "note", title: "", text }, ...rest] };
+  return { level, headline: title.replace(/\.$/, ""), findings: [{ ...first, level: "note", title: "", text }, ...rest], ofCluster };
 }
 
 function aboutCluster(finding) {
@@ -88,10 +86,11 @@ function nodes(model) {
   return [
     ...silent.map((node) => {
       const last = node.last_seen_ms < 0 ? "No heartbeat has been received." : `The last heartbeat arrived ${span(node.last_seen_ms / 1000)} ago.`;
-      const outlook = model.status.warnings.find((text) => text.startsWith(`node ${node.name} ${SILENT}`))?.split("; ")[1];
+      const outlook = model.status.warning_details.filter(({ kind, node_id: id }) => kind === "NODE_UNREACHABLE" && id === node.node_id)
+        .flatMap(({ critical, summary, remedy }) => [critical && sentence(summary), remedy]);
       return {
         level: node.state === "DOWN" ? "bad" : "warn",
-        text: `${node.name} is not responding. ${last}${outlook ? ` ${sentence(outlook)}` : ""}`,
+        text: [`${node.name} is not responding.`, last, ...outlook].filter(Boolean).join(" "),
       };
     }),
     ...model.nodes.filter((node) => STANDINGS[node.standing])
@@ -147,8 +146,8 @@ function withoutDownNodes(list) {
 /** The node's own warnings, except those that another finding repeats. */
 function told({ status, alerts: list, alertsFailed }) {
   const warnings = status.warning_details
-    .filter(({ kind, message }) => !message.includes(SILENT) && (list === null || alertsFailed || !ALERTED.includes(kind)))
-    .map(({ message }) => ({ level: "warn", text: sentence(message) }));
+    .filter(({ kind, alerted }) => kind !== "NODE_UNREACHABLE" && (list === null || alertsFailed || !alerted))
+    .map(({ critical, message }) => ({ level: critical ? "bad" : "warn", text: sentence(message) }));
   const moves = status.moves.length;
   return moves === 0 ? warnings : [...warnings, { level: "note", text: `${plural(moves, "replica move")} in progress.` }];
 }

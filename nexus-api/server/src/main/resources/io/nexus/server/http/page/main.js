@@ -1,7 +1,7 @@
 // The page: asks its node for the cluster, the pools and what went on, and shows each answer with its age.
 
 import { activity } from "./activity.js";
-import { CLUSTER_LINK, drawFindings, write } from "./alerts.js";
+import { drawFindings, write } from "./alerts.js";
 import { el, keep, mark, say } from "./dom.js";
 import { clock, span } from "./format.js";
 import { health } from "./health.js";
@@ -72,14 +72,14 @@ function drawState() {
   if (!silent && model === null) {
     return;
   }
-  const { level, headline, findings } = silent
+  const { level, headline, findings, ofCluster = [] } = silent
     ? { level: "bad", headline: `${model?.self.name ?? "This node"} ${heard.refusal ? "refuses this page" : "is not responding"}`, findings: [{ level: "note", text: silence() }] }
     : health({ ...model, alertsFailed: alertsHeard.silentSince > 0 });
   write(state.querySelector("h2"), headline);
   mark(state, "class", level);
   mark(document.body, "class", silent ? "old" : "");
   drawFindings(state.querySelector("ul"), findings);
-  drawFindings(part("cluster-findings"), findings.filter(({ link }) => link === CLUSTER_LINK).map((finding) => ({ ...finding, link: undefined })));
+  drawFindings(part("cluster-findings"), ofCluster);
   const others = silent && model ? model.nodes.filter((node) => !node.self && isUp(node) && pageOf(node)) : [];
   keep(state.querySelector("nav"), others, (node) => node.node_id, (node) => el("a", {}, `Open ${node.name}`),
     (anchor, node) => mark(anchor, "href", pageOf(node)));

@@ -112,8 +112,8 @@ function leaseDetails(lease) {
     ]),
     lease.sessions.length > 0 && table(lease.sessions, [
       ["Session", (session) => session.id],
-      ["Subscriber", (session) => session.state === "CONFLICT" && !session.subscriber_id ? "another one" : findLink(session.subscriber_id || lease.subscriber_id)],
       ["State", (session) => chip(SESSION_STATES[session.state], session.state === "CONFLICT" ? "bad" : session.state === "OPEN" ? "good" : "")],
+      ["Subscriber", (session) => session.state === "CONFLICT" && !session.subscriber_id ? "another one" : findLink(session.subscriber_id || lease.subscriber_id)],
       ["BNG", (session) => session.bng && bngLink(session.bng)],
       ["Last packet", (session) => session.last_seen_ms > 0 ? time(session.last_seen_ms) : ""],
     ]),
