@@ -93,6 +93,14 @@ export function alertsSuite(shared) {
         await tab.assertIntact();
         await tab.screenshot("alert-conflict");
 
+        await tab.follow("Show address", "#state");
+        assert.match(await tab.follow("hull-bob", "#found"), /in conflict: it uses 10\.71\.0\.5, which is allocated to hull-server/);
+        await tab.screenshot("search-conflict");
+        const [found, explained] = await Promise.all([cluster.nexus("search", "hull-bob"), cluster.nexus("explain", "hull-bob")]);
+        assert.match(found, /hull-bob .*10\.71\.0\.5 +in conflict with hull-server/);
+        assert.doesNotMatch(found, /hull-api/, "the holder's BNG is not that of the second party");
+        assert.match(explained, /10\.71\.0\.5.*CONFLICT: session hull-bob of hull-bob/);
+
         assert.ok((await tab.follow("BNGs", "#tabs")).includes(bng));
         await tab.screenshot("bngs");
         assert.match(await tab.follow(bng, "#view"), /reporting[^]*10\.71\.0\.5\s+lasting[^]*Refused logins[^]*10\.71\.0\.6\s+hull-ann/);
@@ -130,6 +138,20 @@ export function alertsSuite(shared) {
       await account("wells-ann", "bng-wells", "Stop", "10.74.0.6");
     });
 
+    it("suggests the BNG for a mistyped name, and offers no release", async () => {
+      await cluster.api("POST", "pools", { id: "leeds", cidr: "10.75.0.0/24", ttl: 3600 });
+      await account("leeds-ann", "bng-leeds-1", "Start", "10.75.0.6");
+      const tab = await shared.signedIn();
+      for (const id of ["leeds", "BNG-LEEDS-1"]) {
+        const shown = await tab.visit({ view: "bng", id });
+        assert.match(shown, /Did you mean bng-leeds-1\?/);
+        assert.doesNotMatch(shown, /nexus release/);
+      }
+      assert.match(await tab.follow("bng-leeds-1", "#view"), /leeds-ann/);
+      await tab.page.close();
+      await account("leeds-ann", "bng-leeds-1", "Stop", "10.75.0.6");
+    });
+
     it("shows a limited key only its own BNGs, and warns of a key that expires", async () => {
       const tab = await shared.signedIn(shared.keys.shopsReader);
       assert.match(await tab.visit({ view: "shadow" }), /needs a credential without limits/);
@@ -140,6 +162,8 @@ export function alertsSuite(shared) {
       await cluster.nexus("key", "expire", "shops-noc", "--in", "1s");
       const noc = await shared.signedIn();
       await noc.sees("#state", /The reader credential 'shops-noc' expire[sd] at/);
+      await noc.sees("#state time", /\d\d:\d\d:\d\d$/);
+      assert.doesNotMatch(await noc.page.innerText("#state"), /`|\dT\d\d:/, "alerts have local times and no backticks");
       await run(noc, "key expire shops-noc");
       await disappears(noc, "shops-noc");
       await noc.page.close();

@@ -6,6 +6,7 @@ import { delimiter, join } from "node:path";
 import { chromium } from "playwright-core";
 
 const TIMEOUT_MILLIS = Number(process.env.PAGE_TIMEOUT_MILLIS ?? 70_000);
+const POLL_MILLIS = 1000;
 const DESKTOP = { width: 1360, height: 900 };
 const PHONE = { width: 360, height: 740 };
 
@@ -85,6 +86,21 @@ export class Tab {
   /** Makes the page poll at once, as it does when the user returns to its tab. A slow node is otherwise polled rarely. */
   async poll() {
     await this.page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
+  }
+
+  /**
+   * Like `sees`, but makes the page poll until then, so that the test need not wait for the view's next refresh.
+   *
+   * @param {string} selector
+   * @param {string | RegExp} text
+   */
+  async seesAfterPolling(selector, text) {
+    const polling = setInterval(() => this.poll().catch(() => {}), POLL_MILLIS); // a poll fails while the page navigates
+    try {
+      await this.sees(selector, text);
+    } finally {
+      clearInterval(polling);
+    }
   }
 
   /**

@@ -38,7 +38,7 @@ export function historySuite({ cluster, allocate, keys, signedIn }) {
       await tab.page.keyboard.press("Enter");
       const shown = await tab.results();
       assert.equal(await tab.page.innerText(".verdict"), `${FIRST} had ${IP}`);
-      assert.ok(shown.includes(`${during.slice(0, 19).replace("T", " ")} UTC, which is ${tokyo.slice(0, 19)} +09:00 in Asia/Tokyo`), shown);
+      assert.ok(shown.includes(`${during.replace("T", " ").replace("Z", "")} UTC, which is ${tokyo.replace(/\.000$/, "")} +09:00 in Asia/Tokyo`), shown);
       assert.match(shown, /The holder changed within 5 min.*successor got it/);
       assert.doesNotMatch(shown, /began or ended within/);
       assert.equal(await tab.page.locator("#history tbody tr").count(), 2);
@@ -71,6 +71,29 @@ export function historySuite({ cluster, allocate, keys, signedIn }) {
     it("points to the address space that contains the address", async () => {
       assert.match(await ask({ ip: "203.0.113.20", at: during }), /no record of a holder[^]*No current pool in the address space default/);
       assert.doesNotMatch(await tab.follow("Look in reported"), /No current pool/);
+    });
+
+    it("does not call an address foreign because nobody had it", async () => {
+      await cluster.api("POST", "pools", { id: "reported-twin", cidr: "203.0.113.0/28", space: "reported" });
+      const shown = await ask({ ip: "203.0.113.9", at: during });
+      assert.match(shown, /no record of a holder/);
+      assert.doesNotMatch(shown, /No current pool|Look in/);
+      await tab.sees("#heard", "history as of");
+    });
+
+    it("finds a holder at the start time that it shows, and names nobody's past for a future time", async () => {
+      await ask({});
+      const from = await tab.page.locator("#history tbody tr:has-text('successor') time").first().innerText();
+      assert.match(await ask({ at: from }), /successor had/);
+
+      const future = await ask({ at: "2099-01-01 00:00 UTC" });
+      assert.match(future, /This time has not come yet[^]*The present holder of 203\.0\.113\.7 is successor/);
+      assert.doesNotMatch(future, / had 203/);
+      await tab.screenshot("history-future");
+    });
+
+    it("takes an abbreviation as the zone, and warns of the wrong season", async () => {
+      assert.match(await ask({ at: "2021-07-01 14:05", zone: "CET" }), /2021-07-01 13:05:00 UTC[^]*uses CEST on this date/);
     });
 
     it("shows a scoped key nothing of another pool", async () => {

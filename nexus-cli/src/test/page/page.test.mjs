@@ -11,7 +11,9 @@ import { launchChromium, markup, Tab } from "./browser.mjs";
 import { Cluster } from "./cluster.mjs";
 import { eventsSuite } from "./events.suite.mjs";
 import { historySuite } from "./history.suite.mjs";
+import { refreshSuite } from "./refresh.suite.mjs";
 import { searchSuite } from "./search.suite.mjs";
+import { overdueTablesSuite, tablesSuite } from "./tables.suite.mjs";
 import { usageSuite } from "./usage.suite.mjs";
 
 const HEALTHY = "All 3 nodes are up, every segment has a leader";
@@ -34,6 +36,7 @@ describe("status page", () => {
   /** What the suites of the single views share. Each uses pools, addresses and names of its own. */
   const shared = {
     cluster,
+    dir,
     allocate,
     release,
     keys,
@@ -237,7 +240,10 @@ describe("status page", () => {
   historySuite(shared);
   usageSuite(shared);
   blocksSuite(shared);
+  tablesSuite(shared);
   eventsSuite(shared);
+  refreshSuite(shared);
+  overdueTablesSuite(shared);
 
   it("reports a lost quorum, still searches, and recovers", async () => {
     await tab.follow("Overview");
@@ -259,11 +265,29 @@ describe("status page", () => {
     await tab.sees("#changes li", "latecomer");
   });
 
-  it("links to the other nodes when its own node stops", async () => {
+  it("puts a dead node before other critical alerts, and begins the Cluster tab with the nodes", async () => {
+    await cluster.api("POST", "pools", { id: "booth", cidr: "10.99.0.0/31", all_addresses: true });
+    await allocate("booth-1", "booth");
+    await allocate("booth-2", "booth");
+    await tab.follow("Overview");
+    await tab.seesAfterPolling("#state.bad", "Pool booth is full");
+    await cluster.kill([cluster.nodes[2]]);
+    await tab.sees("#state.bad h2", "n3 is not responding");
+    await tab.sees("#state li", "Pool booth is full");
+    await tab.screenshot("dead-node");
+
+    await tab.follow("Show cluster", "#state");
+    assert.match(await tab.page.innerText("main"), /^n3 is not responding\s*Show details\s+Nodes\s+n1[^]*The last heartbeat arrived/);
+    assert.doesNotMatch(await tab.page.innerText("main"), /booth is full/);
+    await tab.assertIntact();
+    await tab.screenshot("cluster-dead-node");
+  });
+
+  it("links to the same view on the other nodes when its own node stops", async () => {
     await cluster.kill([cluster.nodes[0]]);
     await tab.sees("#state.bad h2", "n1 is not responding");
-    assert.equal(await tab.page.getByRole("link", { name: "Open n2" }).getAttribute("href"), cluster.nodes[1].url);
     assert.match(await tab.search("bakery"), /did not respond/);
+    assert.equal(await tab.page.getByRole("link", { name: "Open n2" }).getAttribute("href"), `${cluster.nodes[1].url}?find=bakery`);
     await tab.screenshot("node-down");
   });
 });

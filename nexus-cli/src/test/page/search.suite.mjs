@@ -68,6 +68,14 @@ export function searchSuite({ cluster, allocate, signedIn }) {
       assert.equal(await target("Who had it before?"), `?view=history&ip=${address}`);
     });
 
+    it("takes an address as an abuse report writes it, and a Japanese name of two characters", async () => {
+      for (const text of [`${address}:51234`, address.replace(/\.(?=\d+$)/, "[.]")]) {
+        assert.match(await tab.search(text), /Allocated to wendy\.li@found\.example[^]*Allocation history/, text);
+      }
+      await cluster.api("PUT", "subscribers/tanaka", { name: "田中太郎" });
+      assert.match(await tab.search("田中"), /tanaka matches by part of the name/);
+    });
+
     it("shows remedies that work", async () => {
       await tab.search("wendell");
       await run("nexus release");

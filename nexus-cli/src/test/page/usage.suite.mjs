@@ -71,6 +71,41 @@ export function usageSuite({ cluster, allocate, release, keys, signedIn }) {
       assert.equal(await cell("10.81.0.28/32: 1 withheld").getAttribute("href"), "?find=10.81.0.28");
     });
 
+    it("shows the same counts and the same forecast as the command line", async () => {
+      await cluster.api("POST", "pools", { id: "hamlet", cidr: "10.83.0.0/31", all_addresses: true });
+      await cluster.api("POST", "groups", { id: "hamlets", pools: ["hamlet", "town-b"] }); // a group with room raises no alert
+      await cluster.api("POST", "pools/hamlet/reservations", { ip: "10.83.0.1", subscriber_id: "hamlet-static" });
+      await allocate("hamlet-ann", "hamlet");
+      for (const [id, outlook] of [["hamlet", /^full, because only reserved/], ["town-b", /./]]) {
+        const [printed, shown] = await Promise.all([cluster.nexus("pool", "show", id), tab.visit({ view: "pool", id })]);
+        const row = (/** @type {string} */ name) => new RegExp(`^${name} +(.*)$`, "m").exec(printed)[1];
+        const counts = ["leased", "reserved", "withheld", "free"].map((state) => `${row(state)} ${state}`);
+        assert.match(shown.replace(/(?<=\d),(?=\d)/g, ""), new RegExp(`${counts.join(", ")}[^]*${counts.join("\\s+")}`));
+        assert.match(row("forecast"), outlook);
+        assert.equal(await tab.page.innerText(".verdict"), `This pool alone: ${row("forecast")}.`);
+      }
+      await cluster.api("DELETE", "groups/hamlets");
+      await release("hamlet-ann", "hamlet");
+      await cluster.api("DELETE", "pools/hamlet");
+    });
+
+    it("marks the addresses of expired leases as suspect, and lists them for a pool and a group", async () => {
+      await cluster.api("POST", "pools", { id: "lapsed", cidr: "10.84.0.0/26" });
+      await cluster.api("POST", "groups", { id: "lapsed-group", pools: ["lapsed"] });
+      for (const host of [5, 6, 7]) {
+        await allocate(`lapsed-${host}`, "lapsed", { ip: `10.84.0.${host}`, gateway_id: "lapsed-api", ttl: 1 });
+      }
+      for (const params of [{ view: "pool", id: "lapsed" }, { view: "group", id: "lapsed-group" }]) {
+        await tab.visit(params);
+        await tab.seesAfterPolling("#view a", "3 suspect addresses");
+        const marked = await tab.page.locator(".map a.suspect").evaluateAll((cells) => cells.map((each) => each.ariaLabel.split("/")[0]));
+        assert.deepEqual(marked, ["10.84.0.5", "10.84.0.6", "10.84.0.7"]);
+        await tab.assertIntact();
+        await tab.screenshot(`suspect-${params.view}`);
+        assert.match(await tab.follow("3 suspect addresses"), /10\.84\.0\.5\s+lapsed-5\s+lapsed-api[^]*lapsed-6[^]*lapsed-7/);
+      }
+    });
+
     it("gives each page of the allocations a URL", async () => {
       await tab.visit({ view: "pool", id: "town-b" });
       await tab.follow("Next page", ".allocations");
