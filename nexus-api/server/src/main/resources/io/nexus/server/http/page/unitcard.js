@@ -129,8 +129,8 @@ function remedies(lease) {
   return [
     has("CONFLICT") && remedy("End the session that is in conflict", [...disconnect, "--in-conflict"]),
     has("OPEN") && remedy("Make the holder's line log in again", disconnect),
-    lease.bng_synchronizes && remedy("End the session at the BNG's next call", disconnect),
-    has("CLAIM") && lease.expires_at_ms > 0 && remedy("End the session at its next renewal", disconnect),
+    lease.bng_synchronizes && remedy("End the holder's session at the BNG's next call", disconnect),
+    has("CLAIM") && lease.expires_at_ms > 0 && remedy("End the holder's session at its next renewal", disconnect),
     // A release does not end a session, so the next holder would share the address with it.
     lease.sessions.every((session) => session.state === "CLAIM") && remedy("Free the address if no device uses it",
       ["nexus", "release", `--pool=${lease.pool_id}`, `--ip=${lease.address}`, ...holder, ...operand(lease.subscriber_id)]),
