@@ -107,7 +107,8 @@ final class SearchHttpTest {
 
     @Test
     void addressesAndTheCatalogue_match() {
-        assertThat(search("10.0.0.7").findValuesAsText("subscriber_id")).containsExactly("Jane.Doe@isp.example");
+        assertThat(search("10.0.0.7").at("/matches/0/leases/0/subscriber_id").asText())
+                .isEqualTo("Jane.Doe@isp.example");
         assertThat(find("2001:DB8:0:7ff::1")).containsExactly("ADDRESS 2001:db8:0:700::/56 address");
         assertThat(find("10.0.0.0/16")).containsExactly("POOL homes ~address", "POOL shops ~address");
         assertThat(find("Homes")).containsExactly("POOL homes id", "GROUP all-homes ~id");
