@@ -4,6 +4,7 @@ import static io.nexus.cli.doctor.Finding.Check.NODES;
 
 import io.nexus.api.v1.PortProbe;
 import io.nexus.api.v1.StatusResponse;
+import io.nexus.cluster.common.Remedy;
 import io.nexus.cluster.common.Warning.Kind;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +36,11 @@ final class NodeCheck {
                         NODES,
                         List.of(node.name()),
                         node.name() + " is drained and leads no segment.",
-                        "After its maintenance, run `nexus drain --undo " + node.name() + "`."));
+                        "After its maintenance, run `"
+                                + Remedy.nexus("drain")
+                                        .operand(node.name())
+                                        .option("--undo")
+                                        .text() + "`."));
             }
         }
         Phrases.namesBy(
@@ -49,12 +54,13 @@ final class NodeCheck {
                 survey.responding().stream().filter(NodeSurvey::isInCluster).toList(),
                 node -> Stream.of(node.requireStatus().getClusterId()));
         if (clusters.size() > 1) {
-            findings.add(Finding.failure(
-                    NODES,
-                    Phrases.outliers(clusters),
-                    "The nodes belong to different clusters: " + Phrases.distribution(clusters) + ".",
-                    "A node that first starts without cluster.peers bootstraps its own cluster. If that was a mistake, export"
-                            + " any data that it holds, then stop it, empty its data directory and run `nexus join`."));
+            findings.add(
+                    Finding.failure(
+                            NODES,
+                            Phrases.outliers(clusters),
+                            "The nodes belong to different clusters: " + Phrases.distribution(clusters) + ".",
+                            "A node that first starts without cluster.peers bootstraps its own cluster. If that was a mistake, export"
+                                    + " any data that it holds, then stop it, empty its data directory and run `nexus join HOST:PORT --token TOKEN`."));
         }
         return findings;
     }

@@ -65,6 +65,8 @@ public final class AuthorityRotation {
     }
 
     private static CommandException outOfOrder(String cause, String step) {
-        return new CommandException(ExitCode.USAGE, cause + " Run `nexus cert rotate-ca " + step + "` first.");
+        return new CommandException(
+                ExitCode.USAGE,
+                cause + " Run `nexus cert rotate-ca " + step + " --dir DIR` first, with the same directory.");
     }
 }

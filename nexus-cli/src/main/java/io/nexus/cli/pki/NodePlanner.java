@@ -24,7 +24,9 @@ final class NodePlanner {
         if (existing.size() + added.size() > PeerAddresses.MOST) {
             throw invalid("A cluster has at most " + PeerAddresses.MOST + " nodes, but this one would have "
                     + (existing.size() + added.size()) + "."
-                    + (existing.isEmpty() ? "" : " Run `nexus cert revoke` for each node that has left it."));
+                    + (existing.isEmpty()
+                            ? ""
+                            : " Run `nexus cert revoke NODE --dir DIR` for each node that has left it."));
         }
         List<NodeSpec> placed = new ArrayList<>(existing);
         for (NodeSpec node : added) {
@@ -56,7 +58,7 @@ final class NodePlanner {
                 if (!other.sharesHostWith(node) || (node.port() != NodeSpec.ANY_PORT && node.port() != other.port())) {
                     throw invalid("The node " + node.name() + " already exists at " + other.grpc()
                             + ". To move it, edit its config.yaml and run `nexus cert renew " + node.name()
-                            + " --san HOST`.");
+                            + " --san HOST --dir DIR`.");
                 }
                 return true;
             }

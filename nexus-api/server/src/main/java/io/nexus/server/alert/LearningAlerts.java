@@ -126,8 +126,8 @@ final class LearningAlerts {
                     + " without it.";
         }
         String outlook = causes.isEmpty()
-                ? " A pool that only BNGs use resumes by itself once they have reported. After an early"
-                        + " `nexus pool resume`, a pool may give out an address that is in use."
+                ? " A pool that only BNGs use resumes by itself once they have reported. If you resume a pool"
+                        + " earlier, it may give out an address that is in use."
                 : causes + " Repair the BNG, or waive it. After a waiver, the pool may give out an address that is in"
                         + " use at that BNG.";
         return AlertKind.POOL_LEARNING

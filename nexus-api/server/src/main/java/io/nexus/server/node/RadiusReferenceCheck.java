@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 final class RadiusReferenceCheck {
     private static final int WARNINGS_MAX = 10;
     private static final String ADVICE =
-            "; if you are restoring a backup, run `nexus restore` first; otherwise create it, or correct the clients file";
+            "; if you are restoring a backup, run `nexus restore BACKUP` first; otherwise create it, or correct the clients file";
 
     private RadiusReferenceCheck() {}
 

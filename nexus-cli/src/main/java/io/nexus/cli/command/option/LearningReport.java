@@ -47,7 +47,8 @@ public final class LearningReport {
         }
         if (serving < pools.size()) {
             server.print(
-                    "Let the BNGs' accounting or API calls reach the cluster. `nexus alerts` shows the progress, and `nexus pool resume` ends the wait.");
+                    "Let the BNGs' accounting or API calls reach the cluster. `nexus alerts` shows the progress."
+                            + " `nexus pool resume POOL --accept-risk` ends the wait, but the pool may then give out an address that is in use.");
         }
         if (serving > 0) {
             server.print("Nexus knows no BNG to wait for in " + Plurals.count(serving, "pool")

@@ -172,7 +172,7 @@ public final class BngSyncRun {
                 ExitCode.REFUSED,
                 "BNG " + TerminalText.quote(options.bng())
                         + " uses the API, but this command compares only RADIUS sessions. " + advice
-                        + " If a RADIUS BNG has the same name, run `nexus bng sync` with --force.");
+                        + " If a RADIUS BNG has the same name, repeat this command with --force.");
     }
 
     /** No report would settle the addresses that a misspelt name has protected. */
@@ -188,7 +188,7 @@ public final class BngSyncRun {
         if (options.applies()) {
             throw new CommandException(
                     ExitCode.NOT_FOUND,
-                    problem + " If the name is right, run `nexus bng sync --apply` once with --force.");
+                    problem + " If the name is right, run this command once with --apply and --force.");
         }
         warnings.accept(problem);
     }

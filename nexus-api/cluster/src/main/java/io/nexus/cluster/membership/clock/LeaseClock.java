@@ -172,10 +172,11 @@ public final class LeaseClock implements TimestampSource {
                             + " days ahead of the log, so the cluster keeps the log's time"
                             + " and misdates new history")
                     .withRemedy("If the wall clock is wrong, correct it. If it is right, run"
-                            + " `nexus clock confirm` with today's date."));
+                            + " `nexus clock confirm DATE` with today's date."));
         }
-        String remedy =
-                lag > SegmentClocks.OFFSET_MILLIS_MIN ? " `nexus clock confirm` adopts the wall time at once." : "";
+        String remedy = lag > SegmentClocks.OFFSET_MILLIS_MIN
+                ? " `nexus clock confirm DATE`, with today's date, adopts the wall time at once."
+                : "";
         return Optional.of(Warning.Kind.LEASE_CLOCK_LAG
                 .of("The lease clock is " + Math.abs(lag) + " ms " + (lag > 0 ? "behind" : "ahead of")
                         + " the wall clock, because a clock was stepped or the machine was suspended. Expiry times read that much too "

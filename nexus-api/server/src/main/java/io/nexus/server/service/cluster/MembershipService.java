@@ -158,7 +158,7 @@ public final class MembershipService {
         if (isClockUnconfirmed.getAsBoolean()) {
             throw Problem.of(
                             Reason.MEMBERSHIP_REFUSED,
-                            "The cluster cannot tell whether the token has expired. Correct its clocks, or run `nexus clock confirm`.")
+                            "The cluster cannot tell whether the token has expired. Correct its clocks, or run `nexus clock confirm DATE` with today's date.")
                     .exception();
         }
         rejectDuringAddressChange(topology);

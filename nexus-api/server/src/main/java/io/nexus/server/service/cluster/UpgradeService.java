@@ -2,6 +2,7 @@ package io.nexus.server.service.cluster;
 
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
+import io.nexus.cluster.common.Remedy;
 import io.nexus.cluster.common.Warning;
 import io.nexus.cluster.error.Problem;
 import io.nexus.cluster.membership.ClusterView;
@@ -61,7 +62,11 @@ public final class UpgradeService {
             return report.reachable()
                     ? "Node " + name + " supports only feature level " + report.supported() + ": upgrade it."
                     : "Node " + name + " does not answer (" + report.failure()
-                            + "): start it, or run `nexus remove --dead " + name + "`.";
+                            + "): start it. Only if it is lost for good, run `"
+                            + Remedy.nexus("remove")
+                                    .option("--dead")
+                                    .operand(name)
+                                    .text() + "`.";
         }
     }
 

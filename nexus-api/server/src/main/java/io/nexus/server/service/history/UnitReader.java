@@ -2,6 +2,7 @@ package io.nexus.server.service.history;
 
 import io.nexus.api.v1.AddressStatus;
 import io.nexus.api.v1.TableWait;
+import io.nexus.cluster.common.Remedy;
 import io.nexus.crdt.Position;
 import io.nexus.server.service.access.Scope;
 import io.nexus.server.service.bng.AddressStatusText;
@@ -342,8 +343,10 @@ public final class UnitReader {
             return describe(
                     State.DECLINED,
                     former,
-                    "quarantined until " + freeAt + ": " + lastHolder
-                            + " found it in use and declined it; `nexus pool release-declined` lifts that");
+                    "quarantined until " + freeAt + ": " + lastHolder + " found it in use and declined it; `"
+                            + Remedy.nexus("pool release-declined")
+                                    .operand(claims.pool().spec().id())
+                                    .text() + "` lifts that");
         }
         if (former.kind().isStrictQuarantine()) {
             return describe(

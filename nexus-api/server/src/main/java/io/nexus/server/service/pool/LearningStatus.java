@@ -2,6 +2,7 @@ package io.nexus.server.service.pool;
 
 import io.nexus.api.v1.AwaitedBng;
 import io.nexus.api.v1.Learning;
+import io.nexus.cluster.common.Remedy;
 import io.nexus.cluster.common.Warning;
 import io.nexus.cluster.metrics.Meters;
 import io.nexus.cluster.metrics.MetricNames;
@@ -64,8 +65,12 @@ public final class LearningStatus {
         if (scope.isUnlimited()) {
             awaited.stream().limit(LISTED_MAX).forEach(status::addAwaited);
         }
+        String resume = "`" + TableWaitStatus.resumeCommand(pool.spec().id()) + "`";
         String summary = summary(
-                row.phase(), status.build(), !bngsWithoutCalls(row, nowMillis).isEmpty());
+                pool.spec().id(),
+                row.phase(),
+                status.build(),
+                !bngsWithoutCalls(row, nowMillis).isEmpty());
         if (!awaitedTables.isEmpty()) {
             summary += " The pool needs two session tables of "
                     + (scope.isUnlimited() ? TableWaitStatus.describe(awaitedTables) : "each opted-in BNG")
@@ -80,22 +85,25 @@ public final class LearningStatus {
             summary = (hasLearned ? "The pool awaits no BNG." : summary)
                     + " It does not resume by itself, because the old allocator's share ("
                     + pool.spec().options().sharedRange()
-                    + ") may be outdated. Restate it with `nexus pool share --old`, and run `nexus pool resume`"
+                    + ") may be outdated. Restate it with `"
+                    + Remedy.nexus("pool share")
+                            .operand(pool.spec().id())
+                            .option("--old", "SHARE")
+                            .text() + "`, and run " + resume
                     + (hasLearned ? "." : " after the wait.");
         }
         if (pools.awaitedTables(pool.instance()).isProvisioned()) {
             summary = (row.phase() == Phase.LEARNING ? summary + " Even then, the" : "The")
                     + " pool chooses no address for new subscribers, because a client without a BNG, such as billing,"
                     + " allocates in it, and no BNG reports that client's lost allocations. Repeat them with their"
-                    + " addresses, and run `"
-                    + TableWaitStatus.resumeCommand(pool.spec().id()) + "`"
+                    + " addresses, and run " + resume
                     + (row.phase() == Phase.LEARNING ? " once the BNGs have reported." : ".");
         } else if (row.isFull()) {
             summary += " It does not resume by itself, because it can follow only " + LearningRow.FOLLOWED_MAX
-                    + " BNGs. Run `nexus pool resume` once all its BNGs have reported.";
+                    + " BNGs. Run " + resume + " once all its BNGs have reported.";
         } else if (row.phase() != Phase.LEARNING
                 && !pools.awaitedTables(pool.instance()).unconfirmed().isEmpty()) {
-            summary += " A request without a BNG must name its address until `nexus pool resume`.";
+            summary += " A request without a BNG must name its address until you run " + resume + ".";
         }
         return status.setSummary((row.phase() == Phase.AVOIDING ? "" : evidence(row)) + summary)
                 .build();
@@ -141,13 +149,22 @@ public final class LearningStatus {
                 .build();
     }
 
-    private static String summary(Phase phase, Learning status, boolean lacksCalls) {
+    private static String summary(String poolId, Phase phase, Learning status, boolean lacksCalls) {
         Instant end = Instant.ofEpochSecond(status.getExpectedEnd());
         if (phase == Phase.WATCHING) {
             return "The pool serves the API. A RADIUS packet before " + end + " makes it learn first.";
         } else if (phase == Phase.AVOIDING) {
             return "The pool serves, and avoids the likely choices of lost writes until "
-                    + (status.getExpectedEnd() == 0 ? "`nexus pool resume --complete`" : end) + ".";
+                    + (status.getExpectedEnd() == 0
+                            ? "you confirm with `"
+                                    + Remedy.nexus("pool resume")
+                                            .operand(poolId)
+                                            .option("--complete")
+                                            .option("--accept-risk")
+                                            .text()
+                                    + "` that no write is missing"
+                            : end)
+                    + ".";
         }
         String wait = "New sessions wait until about " + end;
         if (status.getAwaitedBngs() == 0) {
