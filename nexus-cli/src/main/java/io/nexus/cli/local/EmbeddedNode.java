@@ -74,7 +74,7 @@ public final class EmbeddedNode implements AutoCloseable {
      * @param settings returns the additional environment variables of each node, counted from 0
      * @throws IOException if a node is not ready within a minute
      */
-    static List<EmbeddedNode> cluster(Path dir, int size, IntFunction<Map<String, String>> settings)
+    public static List<EmbeddedNode> cluster(Path dir, int size, IntFunction<Map<String, String>> settings)
             throws IOException {
         return cluster(dir, freeAddresses(size), null, settings);
     }

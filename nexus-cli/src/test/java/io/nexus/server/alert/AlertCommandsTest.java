@@ -4,16 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.google.protobuf.util.JsonFormat;
 import io.nexus.api.v1.Alert;
-import io.nexus.api.v1.ListAlertsResponse;
 import io.nexus.api.v1.RadiusConflict;
 import io.nexus.api.v1.RadiusConflictParty;
 import io.nexus.api.v1.TableWait;
 import io.nexus.cli.NexusCommand;
+import io.nexus.cli.advice.OperatorShell;
 import io.nexus.cli.local.EmbeddedNode;
 import io.nexus.cli.local.LocalSecurity;
+import io.nexus.cli.system.lab.Operator.Typed;
 import io.nexus.cluster.common.Warning;
 import io.nexus.cluster.membership.BrokenLink;
 import io.nexus.cluster.membership.ClusterView;
@@ -48,13 +47,6 @@ import io.nexus.statemachine.rows.OptInRow;
 import io.nexus.statemachine.rows.SyncRow;
 import io.nexus.statemachine.rows.TableChecks;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -79,10 +71,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class AlertCommandsTest {
     private static final List<String> AWKWARD_NAMES = List.of("-x it's \"$a\" `b` \\", "@pom.xml", "-pop");
     private static final Pattern PLACEHOLDER = Pattern.compile("\\b[A-Z][A-Z_-]{3,}\\b");
-    private static final Pattern QUOTED_COMMAND = Pattern.compile("`(nexus [^`]+)`");
     private static final Pattern FREES_ADDRESSES =
             Pattern.compile("nexus (release|pool (resume|release-suspects|dismiss-collisions|delete)|bng opt-out)");
-    private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static final PoolEntry POOL = new PoolEntry(
             new PoolSpec(
                     "-homes",
@@ -108,12 +98,13 @@ final class AlertCommandsTest {
 
     private static EmbeddedNode node;
 
-    private record Result(int code, String output) {}
+    private static OperatorShell nexus;
 
     @BeforeAll
     static void start() throws Exception {
         node = new EmbeddedNode(dir.resolve("data"));
-        ok("nexus pool create --cidr=10.0.0.0/24 --space=vrf --ttl=3600 -- -homes");
+        nexus = new OperatorShell(node.grpc(), node.http());
+        nexus.ok("nexus pool create --cidr=10.0.0.0/24 --space=vrf --ttl=3600 -- -homes");
     }
 
     @AfterAll
@@ -140,55 +131,56 @@ final class AlertCommandsTest {
                 if (command.startsWith("nexus release") && !command.contains("--if-silent")) {
                     releases.add(command);
                 } else if (done.add(command)) {
-                    check(command, run(command));
+                    check(command, nexus.run(command));
                 }
             }
         }
         for (String command : releases) {
-            check(command, run(command));
+            check(command, nexus.run(command));
         }
     }
 
-    private static void check(String command, Result result) {
+    private static void check(String command, Typed result) {
         if (command.startsWith("nexus bng request-table")) {
-            assertThat(result.output).as("%s, for a RADIUS BNG", command).contains("No BNG with the gateway id");
+            assertThat(result.text()).as("%s, for a RADIUS BNG", command).contains("No BNG with the gateway id");
         } else if (command.startsWith("nexus release") && command.contains("--if-silent")) {
-            assertThat(result.output)
+            assertThat(result.text())
                     .as("%s, for a BNG that reports again", command)
                     .contains("Nothing was released", "It counts as silent after");
         } else if (command.startsWith("nexus bng show")) {
-            assertThat(result.code).as("%s: %s", command, result.output).isZero();
-            assertThat(result.output).containsPattern("expected interval .*a third of the lease time");
+            assertThat(result.exit()).as("%s: %s", command, result.text()).isZero();
+            assertThat(result.text()).containsPattern("expected interval .*a third of the lease time");
         } else if (command.startsWith("nexus bng sync")) {
-            assertThat(result.output)
+            assertThat(result.text())
                     .as("%s finds the address that only the BNG has", command)
                     .contains("10.0.0.250");
         } else if (command.startsWith("nexus bng opt-out")) {
-            assertThat(result.output)
+            assertThat(result.text())
                     .as("%s, for a BNG that is not opted in", command)
                     .contains("No BNG with the name or address");
         } else if (command.startsWith("nexus disconnect")) {
-            assertThat(result.output)
+            assertThat(result.text())
                     .as("%s selects the second session", command)
                     .contains(" at second: NOT SENT", "disconnect_port", "of 1 session");
         } else if (command.equals("nexus doctor")) {
             // Its exit code depends on the machine's disk and load.
-            assertThat(result.output).contains("n1").doesNotContain("--help");
+            assertThat(result.text()).contains("n1").doesNotContain("--help");
         } else {
-            assertThat(result.code).as("%s: %s", command, result.output).isZero();
+            assertThat(result.exit()).as("%s: %s", command, result.text()).isZero();
         }
     }
 
     @Test
     void releaseOfABngThatCallsTheApi_needsTheGuardRemoved() throws Exception {
-        post(
+        nexus.post(
                 "allocations",
                 Map.of("subscriber_id", "gone", "pool_id", "-homes", "gateway_id", "-old bng's", "ip", "10.0.0.200"));
         Alert alert = BngAlerts.of(List.of(status(Bng.named("-old bng's"), BngStatus.State.SILENT)), Set.of())
                 .get(0);
 
-        assertThat(run(alert.getCommands(1)).output).contains("is not silent", "Nothing was released");
-        assertThat(ok(alert.getCommands(1).replace(" --if-silent", ""))).contains("Released 1 allocation", "warning:");
+        assertThat(nexus.run(alert.getCommands(1)).text()).contains("is not silent", "Nothing was released");
+        assertThat(nexus.ok(alert.getCommands(1).replace(" --if-silent", "")))
+                .contains("Released 1 allocation", "warning:");
     }
 
     @Test
@@ -212,12 +204,12 @@ final class AlertCommandsTest {
         Map<String, String> login =
                 Map.of("User-Name", "-o'neil", "NAS-Identifier", "third", "reply:Framed-IP-Address", "10.0.0.101");
 
-        List<String> commands =
-                commandsIn(post("radius/access?space=vrf", login).replace("\\\\", "\\"));
+        List<String> commands = OperatorShell.commandsIn(
+                nexus.post("radius/access?space=vrf", login).replace("\\\\", "\\"));
 
-        check(commands.get(0), run(commands.get(0)));
-        assertThat(ok(commands.get(1))).contains("10.0.0.101");
-        assertThat(post("radius/access?space=vrf", login)).contains("reply:Class");
+        check(commands.get(0), nexus.run(commands.get(0)));
+        assertThat(nexus.ok(commands.get(1))).contains("10.0.0.101");
+        assertThat(nexus.post("radius/access?space=vrf", login)).contains("reply:Class");
     }
 
     @Test
@@ -226,7 +218,7 @@ final class AlertCommandsTest {
                 + Files.readString(Path.of("../conf/prometheus/nexus-alerts.yml"));
         Stream.of(text.split("\n##", -1)).forEach(AlertCommandsTest::requireWarning);
 
-        assertThat(commandsIn(text)).isNotEmpty().allSatisfy(command -> {
+        assertThat(OperatorShell.commandsIn(text)).isNotEmpty().allSatisfy(command -> {
             String[] words = command.substring("nexus ".length()).split("\\s+", -1);
             assertThatCode(() -> NexusCommand.commandLine(words).parseArgs(words))
                     .as(command)
@@ -240,9 +232,9 @@ final class AlertCommandsTest {
         createPool("-v6", "--cidr=2001:db8::/63 --prefix-length=64 --radius-attribute=Delegated-IPv6-Prefix", 2);
         createPool("member", "--cidr=10.3.0.0/28 --space=vrf", 12);
         createPool("-lost", "--cidr=10.4.0.0/24", 0);
-        ok("nexus group create -- -town -v6");
-        ok("nexus group create city member");
-        ok("nexus pool learn --wait=1h -- -lost");
+        nexus.ok("nexus group create -- -town -v6");
+        nexus.ok("nexus group create city member");
+        nexus.ok("nexus pool learn --wait=1h -- -lost");
         List<Alert> raised = await().atMost(Duration.ofMinutes(1))
                 .until(
                         AlertCommandsTest::listAlerts,
@@ -250,15 +242,13 @@ final class AlertCommandsTest {
                                 .map(Alert::getSubject)
                                 .toList()
                                 .containsAll(List.of("-full", "high", "-town", "city", "-lost")));
-        ok("nexus pool resume --complete --accept-risk -- -lost"); // or the other tests' new pools would wait
+        nexus.ok("nexus pool resume --complete --accept-risk -- -lost"); // or the other tests' new pools would wait
         return raised;
     }
 
     /** Leaves out the pool of the other tests, whose forecast depends on their speed. */
     private static List<Alert> listAlerts() throws Exception {
-        ListAlertsResponse.Builder response = ListAlertsResponse.newBuilder();
-        JsonFormat.parser().merge(ok("nexus alerts -o json"), response);
-        return response.getAlertsList().stream()
+        return nexus.alerts().stream()
                 .filter(alert -> !alert.getSubject().equals("-homes"))
                 .toList();
     }
@@ -304,7 +294,7 @@ final class AlertCommandsTest {
         alerts.add(QuorumAlerts.alert(1, List.of("-homes"), warnings.get(0)));
         alerts.add(CollisionAlerts.alert(POOL, new CollisionRow(5, "ann", "bob", 1), true));
         alerts.add(CollisionAlerts.count("-homes", 1));
-        ok("nexus key create portal --role=reader --expires=1d");
+        nexus.ok("nexus key create portal --role=reader --expires=1d");
         Credential key = new Credential(
                 "portal", Credential.Kind.API_KEY, List.of(), Role.READER, Credential.Limits.NONE, 0, 1, 2, 0);
         alerts.add(CredentialAlerts.alert(key, Instant.EPOCH));
@@ -364,25 +354,16 @@ final class AlertCommandsTest {
         }
     }
 
-    private static List<String> commandsIn(String text) {
-        return QUOTED_COMMAND
-                .matcher(text)
-                .results()
-                .map(found -> found.group(1))
-                .distinct()
-                .toList();
-    }
-
     private static void createPool(String id, String options, int allocations) throws Exception {
-        ok("nexus pool create " + options + " -- " + id);
+        nexus.ok("nexus pool create " + options + " -- " + id);
         for (int i = 0; i < allocations; i++) {
-            assertThat(post("allocations", Map.of("subscriber_id", id + i, "pool_id", id)))
+            assertThat(nexus.post("allocations", Map.of("subscriber_id", id + i, "pool_id", id)))
                     .doesNotContain("reason");
         }
     }
 
     private static void startSession(String user, String bng, String id, String address) throws Exception {
-        post(
+        nexus.post(
                 "radius/accounting?space=vrf",
                 Map.of(
                         "Acct-Status-Type",
@@ -395,40 +376,6 @@ final class AlertCommandsTest {
                         id,
                         "Framed-IP-Address",
                         address));
-    }
-
-    private static String post(String route, Map<String, String> body) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + node.http() + "/api/v1/" + route))
-                .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString(new ObjectMapper().writeValueAsString(body)))
-                .build();
-        return HTTP.send(request, HttpResponse.BodyHandlers.ofString()).body();
-    }
-
-    private static String ok(String command) throws IOException {
-        Result result = run(command);
-        assertThat(result.code).as("%s: %s", command, result.output).isZero();
-        return result.output;
-    }
-
-    /** Adds only the node's address, which an operator has in a profile. */
-    private static Result run(String command) throws IOException {
-        Process shell = new ProcessBuilder("sh", "-c", "nexus() { printf '%s\\n' \"$@\"; }; " + command).start();
-        List<String> words = new ArrayList<>(new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
-                .lines()
-                .toList());
-        if (!words.get(0).equals("cert")) {
-            words.addAll(
-                    words.contains("--") ? words.indexOf("--") : words.size(),
-                    List.of("--server=" + node.grpc(), "--timeout=30"));
-        }
-        String[] arguments = words.toArray(String[]::new);
-        StringWriter output = new StringWriter();
-        int code = NexusCommand.commandLine(arguments)
-                .setOut(new PrintWriter(output))
-                .setErr(new PrintWriter(output))
-                .execute(arguments);
-        return new Result(code, output.toString());
     }
 
     private record LoneNode(String selfId) implements ClusterView {
