@@ -86,7 +86,7 @@ public final class Ids {
         return at < 0 ? "" : id.substring(at + 1).toLowerCase(Locale.ROOT);
     }
 
-    private static byte @Nullable [] macOctets(String id) {
+    static byte @Nullable [] macOctets(String id) {
         return isDecimal(id) ? null : Macs.octets(id);
     }
 

@@ -19,11 +19,13 @@ import io.nexus.server.service.access.CallContext;
 import io.nexus.server.service.allocation.AllocationService.Granted;
 import io.nexus.server.service.allocation.LineLeaseService;
 import io.nexus.server.service.allocation.StaticAddressService.StaticAddress;
+import io.nexus.server.service.directory.PoolDirectory.PoolUnit;
 import io.nexus.server.service.read.StoredUnit;
 import io.nexus.statemachine.allocator.session.LoginRule;
 import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.command.SessionCommand.RollBackLogin;
 import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.PoolEntry;
@@ -136,7 +138,10 @@ record LineLogin(
                                 CompletableFuture.failedFuture(new LoginRefusedException(problem, plan.apply(found)))));
     }
 
-    /** A new name is stored with its realm in lower case, unless an address is reserved for the exact spelling. */
+    /**
+     * A new name is stored with its realm in lower case, unless only its exact spelling leads to its reservation. That is so below
+     * feature level 6, and if a pool has reservations for several spellings.
+     */
     private static CompletableFuture<Subscriber> orReserved(
             LineLeaseService leases, Subscriber found, String exact, Policy policy, CallContext context) {
         if (!found.units().isEmpty() || found.isCrowded() || found.id().equals(exact)) {
@@ -144,12 +149,21 @@ record LineLogin(
         }
         return Futures.all(policy.sources().stream()
                         .flatMap(source -> source.poolIds().stream())
-                        .map(poolId -> leases.hasReservation(
-                                exact,
-                                poolId,
-                                context.withDeadline(Futures.partialDeadline(context.deadlineNanos(), 4))))
+                        .map(poolId -> needsExactSpelling(leases, exact, found.id(), poolId, context))
                         .toList())
                 .thenApply(reserved -> reserved.contains(true) ? new Subscriber(exact, List.of(), false) : found);
+    }
+
+    private static CompletableFuture<Boolean> needsExactSpelling(
+            LineLeaseService leases, String exact, String usual, String poolId, CallContext context) {
+        CallContext step = context.withDeadline(Futures.partialDeadline(context.deadlineNanos(), 4));
+        List<PoolUnit> units = context.directory().reservedFor(Claimant.subscriber(exact));
+        boolean hasSeveralInAPool =
+                units.stream().map(PoolUnit::instance).distinct().count() < units.size();
+        return leases.hasReservation(exact, poolId, step)
+                .thenCompose(isReserved -> !isReserved || hasSeveralInAPool
+                        ? CompletableFuture.completedFuture(isReserved)
+                        : leases.hasReservation(usual, poolId, step).thenApply(alsoReserved -> !alsoReserved));
     }
 
     CompletableFuture<Granted> allocate(LeaseSource source, CallContext context) {

@@ -28,6 +28,9 @@ public final class ReservationIndex {
     /** The static addresses from files, of which a name may have several. No static address is in {@link #byClaimant}. */
     private final Map<Claimant, NavigableSet<Long>> imported = new HashMap<>(); // never iterated
 
+    /** The units of {@link #byClaimant} and {@link #imported} whose claimant is not in its normalized form, by that form. */
+    private final Map<Claimant, NavigableSet<Long>> respelled = new HashMap<>(); // never iterated
+
     private final Map<Long, Long> replyMillis = new HashMap<>(); // never iterated
 
     /** The static addresses that only a reply has named, oldest first. */
@@ -67,6 +70,11 @@ public final class ReservationIndex {
                 "unit %d or %s is reserved twice",
                 unit,
                 claimant);
+        if (origin != StaticOrigin.REPLY && !claimant.equals(claimant.normalized())) {
+            respelled
+                    .computeIfAbsent(claimant.normalized(), first -> new TreeSet<>())
+                    .add(unit);
+        }
         if (origin == null) {
             return;
         }
@@ -82,6 +90,8 @@ public final class ReservationIndex {
     public void remove(long unit) {
         Claimant claimant = Objects.requireNonNull(byUnit.remove(unit), "the unit is not reserved");
         byClaimant.remove(claimant, unit);
+        respelled.computeIfPresent(
+                claimant.normalized(), (same, units) -> units.remove(unit) && units.isEmpty() ? null : units);
         imported.computeIfPresent(claimant, (same, units) -> units.remove(unit) && units.isEmpty() ? null : units);
         if (origins.remove(unit) == StaticOrigin.REPLY) {
             fromReplies.remove(unit);
@@ -104,17 +114,41 @@ public final class ReservationIndex {
         return byClaimant.getOrDefault(claimant, UnitBitmap.NONE);
     }
 
-    /** Returns a client's reserved unit, matched by subscriber id, then DUID, then MAC, or {@link UnitBitmap#NONE}. */
-    public long unitOf(Identity holder, byte[] mac) {
+    /**
+     * Returns a client's reserved unit, matched by subscriber id, then DUID, then MAC, or {@link UnitBitmap#NONE}.
+     *
+     * @param inAnySpelling true to try the other spellings if the exact ones have no reservation
+     */
+    public long unitOf(Identity holder, byte[] mac, boolean inAnySpelling) {
         if (byUnit.isEmpty()) {
             return UnitBitmap.NONE;
         }
-        Claimant name = Claimant.subscriber(holder.subscriber());
-        NavigableSet<Long> statics = imported.get(name);
-        long unit = byClaimant.getOrDefault(name, statics == null ? UnitBitmap.NONE : statics.first());
+        long unit = configuredUnitOf(Claimant.subscriber(holder.subscriber()));
         if (unit == UnitBitmap.NONE && holder.duid().length > 0) {
             unit = unitOf(Claimant.duid(holder.duid(), holder.iaid()));
         }
-        return unit == UnitBitmap.NONE && mac.length > 0 ? unitOf(Claimant.mac(mac)) : unit;
+        if (unit == UnitBitmap.NONE && mac.length > 0) {
+            unit = unitOf(Claimant.mac(mac));
+        }
+        return unit == UnitBitmap.NONE && inAnySpelling ? unitOfOtherSpelling(holder, mac) : unit;
+    }
+
+    private long unitOfOtherSpelling(Identity holder, byte[] mac) {
+        for (Claimant normalized : Claimant.of(holder, mac)) {
+            long unit = configuredUnitOf(normalized);
+            NavigableSet<Long> others = respelled.get(normalized);
+            if (unit != UnitBitmap.NONE) {
+                return unit;
+            }
+            if (others != null) {
+                return others.first();
+            }
+        }
+        return UnitBitmap.NONE;
+    }
+
+    private long configuredUnitOf(Claimant claimant) {
+        NavigableSet<Long> statics = imported.get(claimant);
+        return byClaimant.getOrDefault(claimant, statics == null ? UnitBitmap.NONE : statics.first());
     }
 }

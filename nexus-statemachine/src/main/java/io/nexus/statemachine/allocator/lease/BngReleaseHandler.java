@@ -304,7 +304,7 @@ public final class BngReleaseHandler {
                     .subscribers()
                     .unitsOf(pool, scope.holder().subscriber())
                     .forEach(unit -> applyCutoff(transaction.unit(pool, unit)));
-            applyCutoffToUnit(pool, pool.reservedFor(scope.holder(), scope.mac()));
+            applyCutoffToUnit(pool, pool.reservedFor(scope.holder(), scope.mac(), transaction.rules()));
         }
         if (scope.prefix() != null) {
             applyCutoffToUnit(pool, pool.plan().unit(scope.prefix()).orElse(UnitBitmap.NONE));

@@ -154,7 +154,7 @@ public final class PoolGroupBindingHandler {
         if (target == null) {
             return !take.group().locals().contains(take.target());
         }
-        long reserved = target.reservedFor(take.holder(), take.mac());
+        long reserved = target.reservedFor(take.holder(), take.mac(), transaction.rules());
         if (reserved == UnitBitmap.NONE
                 || target.plan().isWithheld(reserved)
                 || target.lostWrites().isLearning()) {

@@ -88,7 +88,9 @@ public final class ReserveHandler {
         }
         UnitState unitState = transaction.unit(pool, unit);
         if (unitState.currentRow() instanceof AllocationRow lease
-                && !(isRestored ? lease.mayHaveAddressOf(claimant) : claimant.is(lease.holder(), lease.mac()))) {
+                && !(isRestored
+                        ? lease.mayHaveAddressOf(claimant)
+                        : transaction.rules().isClaimant(claimant, lease.holder(), lease.mac()))) {
             return Rejections.taken(pool, unit);
         }
         clearHold(unitState, claimant);
@@ -103,7 +105,8 @@ public final class ReserveHandler {
     private void clearHold(UnitState unitState, Claimant claimant) {
         FormerRow former = unitState.former();
         if (former != null && !former.kind().isStrictQuarantine()) {
-            boolean isForLastHolder = former.kind().isForItsOwner() && claimant.is(former.holder(), NO_MAC);
+            boolean isForLastHolder =
+                    former.kind().isForItsOwner() && transaction.rules().isClaimant(claimant, former.holder(), NO_MAC);
             FormerRow after = isForLastHolder ? null : ReleasePolicy.underReservation(former, transaction);
             if (!former.equals(after)) { // a suspect unit may keep its row
                 transaction.setFormer(unitState, former, after);

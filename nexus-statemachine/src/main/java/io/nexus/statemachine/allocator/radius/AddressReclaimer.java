@@ -70,7 +70,9 @@ public record AddressReclaimer(BatchTransaction transaction, AllocateHandler all
         if (before != null
                 && before.kind().isStrictQuarantine()
                 && claimant != null
-                && !claimant.is(before.holder(), report.line().macOctets())
+                && !transaction
+                        .rules()
+                        .isClaimant(claimant, before.holder(), report.line().macOctets())
                 && ReportMatcher.areRelated(before.holder().subscriber(), report.subscriber())) {
             FormerRow after = quarantine(unit, before.holder(), TimeUnit.SECONDS.toMillis(leaseSeconds));
             if (after.freeAtMillis() < before.freeAtMillis()) {

@@ -141,7 +141,9 @@ public final class BngRestartHandler {
                     scope.instance(),
                     holder == null ? "" : holder.subscriber(),
                     Stream.ofNullable(scope.prefix()).toList(),
-                    pool -> holder == null ? UnitBitmap.NONE : pool.reservedFor(holder, scope.mac()));
+                    pool -> holder == null
+                            ? UnitBitmap.NONE
+                            : pool.reservedFor(holder, scope.mac(), transaction.rules()));
             if (command instanceof SessionCommand.Login) {
                 makeRoom(scope.instance());
             }

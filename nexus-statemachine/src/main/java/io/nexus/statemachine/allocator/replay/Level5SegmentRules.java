@@ -23,4 +23,9 @@ class Level5SegmentRules extends SegmentRules {
     public boolean vouchesAfterLostWrites() {
         return false;
     }
+
+    @Override
+    public boolean matchesReservationSpellings() {
+        return false;
+    }
 }

@@ -227,15 +227,16 @@ public final class AddressSelector {
     }
 
     /** An offer names only a wish. Other requests name an address that is static or in use, which a shared range must record. */
-    private static boolean isRefusedByPlan(PoolState pool, Request request) {
-        boolean isWish = request.isOffer && request.requestedUnit != pool.reservedFor(request.holder, request.mac);
+    private boolean isRefusedByPlan(PoolState pool, Request request) {
+        boolean isWish = request.isOffer
+                && request.requestedUnit != pool.reservedFor(request.holder, request.mac, transaction.rules());
         return isWish
                 ? pool.plan().isOffLimits(request.requestedUnit)
                 : pool.plan().isWithheld(request.requestedUnit);
     }
 
     private Selection choose(PoolState pool, Request request) {
-        long reserved = pool.reservedFor(request.holder, request.mac);
+        long reserved = pool.reservedFor(request.holder, request.mac, transaction.rules());
         long preferred = hasOtherClient(pool, reserved, request.holder) ? UnitBitmap.NONE : reserved;
         long unit = request.requestedUnit == UnitBitmap.NONE ? preferred : request.requestedUnit;
         if (unit == UnitBitmap.NONE) {
@@ -267,7 +268,13 @@ public final class AddressSelector {
         return unitState != null
                 && unitState.isAllocated()
                 && !isExpired(unitState)
-                && (unitState.row().holder().subscriber().equals(holder.subscriber())
+                && (transaction
+                                .rules()
+                                .isClaimant(
+                                        Claimant.subscriber(
+                                                unitState.row().holder().subscriber()),
+                                        holder,
+                                        new byte[0])
                         || unitState.isLeasedDespiteReservation());
     }
 
@@ -403,7 +410,7 @@ public final class AddressSelector {
     private @Nullable Rejected rejection(PoolState pool, long unit, Request request) {
         Identity holder = request.holder;
         Claimant claimant = pool.reservations().claimantOf(unit);
-        if (claimant != null && !claimant.is(holder, request.mac)) {
+        if (claimant != null && !transaction.rules().isClaimant(claimant, holder, request.mac)) {
             return pool.reservations().originOf(unit) != null && pool.isAllocated(unit)
                     ? Rejections.taken(pool, unit)
                     : Rejections.reserved(pool, unit);

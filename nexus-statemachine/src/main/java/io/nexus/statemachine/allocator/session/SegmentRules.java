@@ -1,5 +1,7 @@
 package io.nexus.statemachine.allocator.session;
 
+import io.nexus.statemachine.model.Claimant;
+import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.rows.AllocationRow;
 
 /**
@@ -16,6 +18,16 @@ public class SegmentRules {
      */
     public boolean vouchesAfterLostWrites() {
         return true;
+    }
+
+    /** A reservation applies to every spelling of its subscriber id, and one for a MAC address also to that address as a subscriber id. */
+    public boolean matchesReservationSpellings() {
+        return true;
+    }
+
+    /** Returns whether a request with this identity and MAC address comes from the claimant of a reservation. */
+    public final boolean isClaimant(Claimant claimant, Identity holder, byte[] mac) {
+        return matchesReservationSpellings() ? claimant.is(holder, mac) : claimant.isExactly(holder, mac);
     }
 
     /** A grant to a BNG whose own claim has ended is a move if the lease has returned to another BNG's session. */

@@ -173,7 +173,7 @@ public final class BatchTransaction implements AutoCloseable {
             return unitState;
         }
         if (!pool.isAllocated(unit) && !pool.isFormer(unit)) {
-            return new UnitState(pool, unit, null, null);
+            return new UnitState(pool, rules(), unit, null, null);
         }
         if (lastRead == null || lastRead.id != id(pool, unit)) {
             byte[] value = Invariant.present(
@@ -186,10 +186,10 @@ public final class BatchTransaction implements AutoCloseable {
         return stored(pool, unit, lastRead.value, lastRead.row);
     }
 
-    static UnitState stored(PoolState pool, long unit, byte[] value, UnitRow row) {
+    UnitState stored(PoolState pool, long unit, byte[] value, UnitRow row) {
         boolean agrees = row instanceof AllocationRow ? pool.isAllocated(unit) : pool.isFormer(unit);
         Invariant.check(agrees, "the row of unit %d in pool %d contradicts the pool's bitmaps", unit, pool.instance());
-        return new UnitState(pool, unit, value, row);
+        return new UnitState(pool, rules(), unit, value, row);
     }
 
     /** Returns the pool's earliest leases that are past their deadline and have not been ended yet. */

@@ -8,6 +8,7 @@ import io.nexus.statemachine.allocator.index.ReservationIndex;
 import io.nexus.statemachine.allocator.index.ReuseWaitIndex;
 import io.nexus.statemachine.allocator.index.UnitBitmap;
 import io.nexus.statemachine.allocator.index.WidePrefixIndex;
+import io.nexus.statemachine.allocator.session.SegmentRules;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AllocPolicy;
 import io.nexus.statemachine.model.Identity;
@@ -415,8 +416,8 @@ public final class PoolState {
     /**
      * Returns the unit that is reserved for the client, or {@link UnitBitmap#NONE} if there is none or it is withheld.
      */
-    public long reservedFor(Identity holder, byte[] mac) {
-        long unit = reservations.unitOf(holder, mac);
+    public long reservedFor(Identity holder, byte[] mac, SegmentRules rules) {
+        long unit = reservations.unitOf(holder, mac, rules.matchesReservationSpellings());
         return unit == UnitBitmap.NONE || plan.isWithheld(unit) ? UnitBitmap.NONE : unit;
     }
 

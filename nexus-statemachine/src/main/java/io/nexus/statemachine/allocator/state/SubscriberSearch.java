@@ -95,7 +95,7 @@ public final class SubscriberSearch {
             if (RowKeys.instance(key) == pool.instance() && !transaction.hasChanged(pool, RowKeys.unit(key))) {
                 UnitRow row = UnitRow.decode(value);
                 if (belongsTo(row, holder)) {
-                    found.add(BatchTransaction.stored(pool, RowKeys.unit(key), value.clone(), row));
+                    found.add(transaction.stored(pool, RowKeys.unit(key), value.clone(), row));
                 }
             }
         });
@@ -196,7 +196,7 @@ public final class SubscriberSearch {
         List<UnitState> found = new ArrayList<>(changedBySubscriber.getOrDefault(hash, List.of()));
         index.holdings(hash, (key, value) -> {
             if (RowKeys.instance(key) == pool.instance() && !transaction.hasChanged(pool, RowKeys.unit(key))) {
-                found.add(BatchTransaction.stored(pool, RowKeys.unit(key), value.clone(), UnitRow.decode(value)));
+                found.add(transaction.stored(pool, RowKeys.unit(key), value.clone(), UnitRow.decode(value)));
             }
         });
         found.removeIf(unitState -> {

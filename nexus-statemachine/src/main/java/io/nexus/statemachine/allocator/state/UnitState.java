@@ -1,5 +1,6 @@
 package io.nexus.statemachine.allocator.state;
 
+import io.nexus.statemachine.allocator.session.SegmentRules;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Claims;
@@ -21,7 +22,11 @@ public final class UnitState {
     private final byte @Nullable [] storedRow;
     private @Nullable UnitRow currentRow;
 
-    UnitState(PoolState pool, long unit, byte @Nullable [] storedRow, @Nullable UnitRow currentRow) {
+    private final SegmentRules rules;
+
+    UnitState(
+            PoolState pool, SegmentRules rules, long unit, byte @Nullable [] storedRow, @Nullable UnitRow currentRow) {
+        this.rules = rules;
         this.pool = pool;
         this.unit = unit;
         this.storedRow = storedRow;
@@ -66,7 +71,7 @@ public final class UnitState {
     /** True if the unit is reserved for a client other than this one. */
     public boolean isReservedForAnother(Identity holder, byte[] mac) {
         Claimant claimant = pool.reservations().claimantOf(unit);
-        return claimant != null && !claimant.is(holder, mac);
+        return claimant != null && !rules.isClaimant(claimant, holder, mac);
     }
 
     /** True if the unit is reserved for one client, and {@linkplain Claims#overridesReservation another has its lease}. */

@@ -532,11 +532,9 @@ public final class LoginPlan {
     private boolean isReserved(StoredUnit unit) {
         PoolDirectory.PoolUnit address = new PoolDirectory.PoolUnit(unit.pool().instance(), unit.unit());
         byte[] mac = Objects.requireNonNull(unit.lineLease()).mac();
-        return request.directory
-                        .reservedFor(Claimant.subscriber(subscriber.id()))
-                        .contains(address)
-                || (mac.length > 0
-                        && request.directory.reservedFor(Claimant.mac(mac)).contains(address));
+        return any(
+                Claimant.of(Identity.of(subscriber.id()), mac),
+                claimant -> request.directory.reservedFor(claimant).contains(address));
     }
 
     /** True if the lease has the login's MAC address at another BNG, so that it is this line's if that BNG has failed. */

@@ -21,7 +21,6 @@ import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -183,13 +182,6 @@ record AllocationSpec(
 
     /** Returns the claimants whose reservations apply to this request. */
     List<Claimant> claimants() {
-        List<Claimant> claimants = new ArrayList<>(List.of(Claimant.subscriber(holder.subscriber())));
-        if (holder.duid().length > 0) {
-            claimants.add(Claimant.duid(holder.duid(), holder.iaid()));
-        }
-        if (mac.length > 0) {
-            claimants.add(Claimant.mac(mac));
-        }
-        return claimants;
+        return Claimant.of(holder, mac);
     }
 }

@@ -204,7 +204,7 @@ public interface PoolDirectory {
     /** An address or prefix, by its index in a pool instance. */
     record PoolUnit(int instance, long unit) {}
 
-    /** Returns the addresses that an operator or an import has reserved for exactly this claimant. */
+    /** Returns the addresses that an operator or an import has reserved for any spelling of this claimant. */
     default List<PoolUnit> reservedFor(Claimant claimant) {
         return List.of();
     }

@@ -24,7 +24,8 @@ final class ReservationDirectory {
     }
 
     List<PoolUnit> staticsOf(String subscriber) {
-        return unitsOf(Claimant.subscriber(subscriber), row -> row.origin() != null);
+        Claimant exact = Claimant.subscriber(subscriber);
+        return unitsOf(exact, row -> row.origin() != null && row.claimant().equals(exact));
     }
 
     List<PoolUnit> reservedFor(Claimant claimant) {
@@ -32,7 +33,7 @@ final class ReservationDirectory {
     }
 
     private List<PoolUnit> unitsOf(Claimant claimant, Predicate<ReservationRow> isWanted) {
-        Set<PoolUnit> own = units.get(claimant);
+        Set<PoolUnit> own = units.get(claimant.normalized());
         return own == null
                 ? List.of()
                 : own.stream()
@@ -59,10 +60,11 @@ final class ReservationDirectory {
     private void set(PoolUnit unit, @Nullable ReservationRow row) {
         ReservationRow before = row == null ? rows.remove(unit) : rows.put(unit, row);
         if (before != null && (row == null || !before.claimant().equals(row.claimant()))) {
-            units.computeIfPresent(before.claimant(), (same, own) -> own.remove(unit) && own.isEmpty() ? null : own);
+            units.computeIfPresent(
+                    before.claimant().normalized(), (same, own) -> own.remove(unit) && own.isEmpty() ? null : own);
         }
         if (row != null) {
-            units.computeIfAbsent(row.claimant(), first -> ConcurrentHashMap.newKeySet(1))
+            units.computeIfAbsent(row.claimant().normalized(), first -> ConcurrentHashMap.newKeySet(1))
                     .add(unit);
         }
     }

@@ -102,14 +102,13 @@ public final class UnitReader {
     public List<UnitView> bySubscriber(String subscriber) {
         Map<String, List<UnitView>> bySpelling = new LinkedHashMap<>();
         Ids.spellings(subscriber).forEach(spelling -> bySpelling.put(spelling, unitsOf(spelling)));
+        List<Claimant> claimants = Claimant.of(Identity.of(subscriber), new byte[0]);
         for (int segment : directory.all().stream().map(PoolEntry::segment).collect(Collectors.toSet())) {
             store.segment(segment).scan(RowKeys.allOf(RowKeys.RESERVATION), (key, value) -> {
                 PoolEntry pool = directory.byInstance(RowKeys.instance(key));
                 Claimant claimant = ReservationRow.decode(value).claimant();
-                List<UnitView> found =
-                        claimant.kind() == Claimant.Kind.SUBSCRIBER ? bySpelling.get(claimant.name()) : null;
-                if (pool != null && found != null && isOpen(pool)) {
-                    addReservedUnit(pool, RowKeys.unit(key), found);
+                if (pool != null && claimants.contains(claimant.normalized()) && isOpen(pool)) {
+                    bySpelling.values().forEach(found -> addReservedUnit(pool, RowKeys.unit(key), found));
                 }
             });
         }
