@@ -8,6 +8,9 @@ import io.nexus.server.radius.report.AllocatorCounters;
 import io.nexus.server.radius.report.MissingAttributes;
 import io.nexus.server.radius.session.GrantedLease;
 import io.nexus.server.service.access.CallContext;
+import io.nexus.server.service.access.Scope;
+import io.nexus.server.service.events.RefusalQueue;
+import io.nexus.server.service.events.RefusedRequest;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.Ids;
@@ -22,18 +25,21 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells the RADIUS report which logins get addresses from Nexus, and which get none or would get none. Thread-safe; never blocks. */
+/** Tells the RADIUS report and the table of refusals which logins get addresses from Nexus, and which get none or would get none. Thread-safe; never blocks. */
 public final class LoginObserver {
     private static final Logger LOG = LoggerFactory.getLogger(LoginObserver.class);
 
     private final AllocatorCounters counters;
+    private final RefusalQueue refusals;
     private final MissingAttributes missingAttributes;
     private final LogLimiter logLimiter = new LogLimiter(Duration.ofSeconds(10));
 
-    LoginObserver(AllocatorCounters counters, MissingAttributes missingAttributes) {
+    LoginObserver(AllocatorCounters counters, MissingAttributes missingAttributes, RefusalQueue refusals) {
+        this.refusals = refusals;
         this.missingAttributes = missingAttributes;
         this.counters = counters;
     }
@@ -52,7 +58,7 @@ public final class LoginObserver {
     }
 
     /** Notes a subscriber's login to which no pool applies, unless the reply has an address or names a pool of the BNG. */
-    public void passedWithoutPool(RadiusPacket login) {
+    public void passedWithoutPool(RadiusPacket login, @Nullable Scope caller) {
         Function<String, List<String>> reply = name -> login.values("reply:" + name);
         if (Stream.of(RadiusAttribute.values())
                 .flatMap(kind -> Stream.concat(
@@ -63,6 +69,13 @@ public final class LoginObserver {
         }
         Bng bng = bngOf(login);
         counters.loginWithoutAddress(bng, login.subscriber());
+        String cause = login.realm().isEmpty() ? "the user name has no realm" : "no ISP has the realm " + login.realm();
+        refusals.add(login.refused(
+                "",
+                RefusedRequest.NO_POOL,
+                "The login passed without an address, because " + cause
+                        + " and the BNG's entry names no pool. A BNG without a pool of its own ends such a session.",
+                caller));
         if (logLimiter.tryAcquire()) {
             LOG.atWarn()
                     .addKeyValue("bng", AttributeText.identifier(bng.describe()))

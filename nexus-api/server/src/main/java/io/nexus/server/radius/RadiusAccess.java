@@ -78,7 +78,7 @@ public final class RadiusAccess {
         this.leases = allocations.lineLeases();
         this.catalogue = catalogue;
         this.records = records;
-        this.observer = new LoginObserver(counters.allocators(), counters.missingAttributes());
+        this.observer = new LoginObserver(counters.allocators(), counters.missingAttributes(), allocations.refusals());
         this.refusals = allocations.refusals();
 
         this.selector = new LeaseSourceSelector(pools, catalogue, leases);
@@ -185,7 +185,7 @@ public final class RadiusAccess {
             }
             if (options.acceptsUnmanaged()) {
                 if (!options.isStaticOnly()) {
-                    observer.passedWithoutPool(packet);
+                    observer.passedWithoutPool(packet, context.scope());
                 }
                 return CompletableFuture.completedFuture(Map.of());
             }

@@ -1,11 +1,8 @@
 package io.nexus.cli.command.allocation;
 
-import io.nexus.api.client.NexusClientException;
 import io.nexus.api.v1.ExplainRequest;
 import io.nexus.api.v1.ExplainResponse;
-import io.nexus.api.v1.ListRefusalsRequest;
 import io.nexus.api.v1.Outlook;
-import io.nexus.api.v1.Refusal;
 import io.nexus.api.v1.UnitView;
 import io.nexus.cli.command.option.AddressConverter;
 import io.nexus.cli.command.option.IaidConverter;
@@ -15,7 +12,6 @@ import io.nexus.cli.command.pool.AddressStateText;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.Table;
 import io.nexus.server.service.bng.AddressStatusText;
-import java.time.Instant;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -38,8 +34,6 @@ import picocli.CommandLine.Option;
         footerHeading = "%nExamples:%n",
         footer = {"  nexus explain 100.64.0.2", "  nexus explain jane --pool homes"})
 public final class ExplainCommand implements Callable<Integer> {
-    private static final long REFUSAL_SECONDS = 900;
-    private static final int REFUSALS_MAX = 3;
 
     @Mixin
     ServerOptions server = new ServerOptions();
@@ -127,29 +121,10 @@ public final class ExplainCommand implements Callable<Integer> {
         if (!server.json()) {
             server.print(Texts.freshness(server.names().of(response.getAnsweredBy()), response.getAsOfList()));
             if (!isAddress) {
-                printRefusals();
+                RecentRefusals.print(server, subject.text);
             }
         }
         return response.getUnitsCount() == 0 ? ExitCode.NOT_FOUND.code() : ExitCode.OK.code();
-    }
-
-    /** A refused subscriber may have no row that shows the cause, such as a learning pool. */
-    private void printRefusals() {
-        ListRefusalsRequest request = ListRefusalsRequest.newBuilder()
-                .setSubscriber(subject.text)
-                .setSinceSeconds(REFUSAL_SECONDS)
-                .setLimit(REFUSALS_MAX)
-                .build();
-        try {
-            for (Refusal refusal :
-                    server.call(client -> client.listRefusals(request)).getRefusalsList()) {
-                server.print("A request of " + refusal.getSubscriberId() + " was refused at "
-                        + Instant.ofEpochSecond(refusal.getLastAtMs() / 1_000) + " with " + refusal.getReason() + ". "
-                        + (refusal.getMessage().isEmpty() ? refusal.getAdvice() : refusal.getMessage()));
-            }
-        } catch (NexusClientException e) {
-            server.print("Recent refusals are unavailable; `nexus refusals` tells why.");
-        }
     }
 
     private Integer explainDryRun(ExplainRequest query) {

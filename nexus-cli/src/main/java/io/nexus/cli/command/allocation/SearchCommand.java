@@ -56,6 +56,9 @@ public final class SearchCommand implements Callable<Integer> {
                 server.print(response.getNote());
             }
             server.print(Texts.freshness(server.names().of(response.getAnsweredBy()), response.getAsOfList()));
+            if (response.getMatchesCount() == 0) {
+                RecentRefusals.print(server, text);
+            }
         }
         return (response.getMatchesCount() == 0 ? ExitCode.NOT_FOUND : ExitCode.OK).code();
     }

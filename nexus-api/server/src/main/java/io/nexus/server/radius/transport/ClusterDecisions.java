@@ -130,7 +130,9 @@ public final class ClusterDecisions implements RadiusDecisions {
         if (!mayGetAddresses && !upstream.claimsAddresses()) {
             if (!isStaticOnly) {
                 attributes.putAll(upstream.replyAttributes());
-                logins.observer().passedWithoutPool(new RadiusPacket(attributes, "", "", 0));
+                logins.observer()
+                        .passedWithoutPool(
+                                new RadiusPacket(attributes, "", "", 0), access.scopeOf(client.credential()));
             }
             return CompletableFuture.completedFuture(accept);
         }

@@ -32,6 +32,9 @@ public record RefusedRequest(
     /** The AAA server did not respond. */
     public static final String UPSTREAM_TIMEOUT = "UPSTREAM_TIMEOUT";
 
+    /** No pool applies to the login, so its Access-Accept passed without an address. */
+    public static final String NO_POOL = "NO_POOL";
+
     private static final int NAME_CHARS_MAX = Ids.SUBSCRIBER_MAX;
     private static final int MESSAGE_CHARS_MAX = 1_000;
     private static final int LOGIN_POOLS_MAX = 8;

@@ -56,6 +56,8 @@ final class Remedies {
                 with(refusal, "Check the caller's credential.", "nexus key list");
             case "UPGRADE_REQUIRED", "UPGRADE_NOT_FINALIZED" ->
                 with(refusal, "Finish the upgrade.", "nexus upgrade status");
+            case RefusedRequest.NO_POOL ->
+                with(refusal, "Create an ISP for the realm, or set `pools` in the clients file.", "nexus isp list");
             case RefusedRequest.UPSTREAM_REJECT ->
                 with(refusal, "Check the account and its password on the AAA server.", "");
             case RefusedRequest.UPSTREAM_TIMEOUT ->

@@ -684,6 +684,26 @@ class ClusterDecisionsTest {
     }
 
     @Test
+    void loginWithoutAPool_passes_andIsListedWithItsCause() {
+        client = UdpCaller.client(List.of(), "", "", "");
+        assertThat(reply("User-Name=legacy@old.example", "Framed-Protocol=PPP")).isEmpty();
+        assertThat(reply("User-Name=plain", "Framed-Protocol=PPP")).isEmpty();
+        reply("User-Name=local", "reply:Framed-Pool=on-the-bng");
+        reply("User-Name=root", "Service-Type=Administrative-User");
+
+        List<Refusal> refusals = cluster.events
+                .refusals(ListRefusalsRequest.getDefaultInstance(), LocalCluster.deadline())
+                .join()
+                .getRefusalsList();
+
+        assertThat(refusals)
+                .map(refusal -> refusal.getSubscriberId() + " " + refusal.getReason())
+                .containsExactly("plain NO_POOL", "legacy@old.example NO_POOL");
+        assertThat(refusals.get(0).getMessage()).contains("the user name has no realm");
+        assertThat(refusals.get(1).getMessage()).contains("no ISP has the realm old.example");
+    }
+
+    @Test
     void missingNasAddress_isTheSource_asInFreeRadius() {
         address("User-Name=jane", "Packet-Src-IP-Address=192.0.2.1");
 
