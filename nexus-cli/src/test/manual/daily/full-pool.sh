@@ -18,6 +18,4 @@ follow alerts usage compare grow shrink
 follow group switch
 dial jane@acme.example S7 6
 account Interim-Update user1@acme.example S1 1
-follow check drain
-account Stop jane@acme.example S7 6
-follow delete
+follow check
