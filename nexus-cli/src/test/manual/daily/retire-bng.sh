@@ -25,6 +25,6 @@ BNG=bng-2 BNG_ADDRESS=192.0.2.12 account Interim-Update jane@acme.example S3 1
 follow release blocks check
 
 # The way back: a draining pool restores the lease of a session that was up after all.
-nexus pool update homes --drain
+nexus pool update homes --drain --force
 account Interim-Update bob@acme.example S2 2
 nexus lookup bob@acme.example

@@ -12,13 +12,15 @@ import io.nexus.cli.apply.DesiredConfig.Defined;
 import io.nexus.cluster.common.Remedy;
 import io.nexus.server.mapping.CatalogueMapper;
 import io.nexus.server.radius.transport.codec.AttributeDictionary;
+import io.nexus.server.service.check.ConfigurationChange;
 import io.nexus.statemachine.model.IspEntry;
+import io.nexus.statemachine.model.IspSpec;
 import io.nexus.statemachine.model.PoolSpec;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Plans the changes of pool groups and ISPs, and stops at those that could cut off a running session. */
@@ -71,13 +73,15 @@ final class GroupAndIspPlanner {
         }
         // The command lists only pools that exist, so that it works before the plan has been applied.
         Remedy command = Remedy.nexus("group update").operand(id);
-        pools.stream().filter(running.pools::containsKey).forEach(command::operand);
+        List<String> existing =
+                pools.stream().filter(running.pools::containsKey).toList();
+        existing.forEach(command::operand);
         checkRemovedPools(
                 subject,
                 source,
                 current.getPoolsList(),
                 Set.copyOf(pools),
-                pools.stream().anyMatch(running.pools::containsKey) ? command : null);
+                !existing.isEmpty() && isHarmless(change -> change.setGroup(id, existing)) ? command : null);
     }
 
     private void planIsp(Isp isp, Definition source) {
@@ -117,9 +121,11 @@ final class GroupAndIspPlanner {
             Defined<List<String>> group = desired.groups.get(id);
             remaining.addAll(group == null ? List.of() : group.value());
         }
-        String existing = isp.getPoolsList().stream()
+        List<String> existing = isp.getPoolsList().stream()
                 .filter(id -> running.pools.containsKey(id) || running.groups.containsKey(id))
-                .collect(Collectors.joining(","));
+                .toList();
+        IspSpec reduced = ClusterConfiguration.specOf(
+                current.toBuilder().clearPools().addAllPools(existing).build());
         checkRemovedPools(
                 subject,
                 source,
@@ -127,9 +133,10 @@ final class GroupAndIspPlanner {
                         .flatMap(id -> presentMembers(id).stream())
                         .toList(),
                 remaining,
-                existing.isEmpty() && isp.getPoolsCount() > 0
+                (existing.isEmpty() && isp.getPoolsCount() > 0)
+                                || !isHarmless(change -> change.setIsp(isp.getId(), reduced))
                         ? null
-                        : Remedy.nexus("isp set").operand(isp.getId()).option("--pool", existing));
+                        : Remedy.nexus("isp set").operand(isp.getId()).option("--pool", String.join(",", existing)));
     }
 
     /** This is no error, because FreeRADIUS has a larger dictionary than the proxy. */
@@ -140,6 +147,12 @@ final class GroupAndIspPlanner {
             plan.warnings.add(source.position("radius_attributes") + " the RADIUS proxy will leave " + name + " = "
                     + value + " out of its replies. " + e.getMessage());
         }
+    }
+
+    private boolean isHarmless(UnaryOperator<ConfigurationChange> write) {
+        return write.apply(new ConfigurationChange(new ClusterConfiguration(running)))
+                .harms()
+                .isEmpty();
     }
 
     private List<String> presentMembers(String poolOrGroupId) {
@@ -159,18 +172,6 @@ final class GroupAndIspPlanner {
         if (inUse.isEmpty()) {
             return;
         }
-        plan.stopAt(
-                subject,
-                source.position("pools"),
-                "The file removes pools that have allocations (" + String.join(", ", inUse)
-                        + "), and their BNGs may reach them only through this "
-                        + subject.kind().noun + ". "
-                        + (removal == null
-                                ? ""
-                                : "If every BNG reaches them in another way, run `" + removal.text() + "`. ")
-                        + "The safe way is to keep them in the file until they are empty, and to drain them:",
-                inUse.stream()
-                        .map(id -> Remedy.nexus("pool update").operand(id).option("--drain"))
-                        .toArray(Remedy[]::new));
+        new PoolRemovalAdvice(desired, running).stop(plan, subject, source.position("pools"), inUse, removal);
     }
 }

@@ -12,10 +12,12 @@ import io.nexus.cli.common.ExitCode;
 import io.nexus.cluster.common.Remedy;
 import io.nexus.statemachine.model.Reason;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -45,6 +47,9 @@ public final class Plan {
     final List<Subject> toPrune = new ArrayList<>();
 
     final List<String> warnings = new ArrayList<>();
+    /** The objects that are written after the others of their kind, because they depend on one of those. */
+    final Set<Subject> deferred = new HashSet<>();
+
     final Set<Change> applied = ConcurrentHashMap.newKeySet();
     int unchanged;
 
@@ -65,6 +70,7 @@ public final class Plan {
         new ReservationPlanner(plan, desired, running).plan();
         new GroupAndIspPlanner(plan, desired, running).plan();
         desired.files.requireNoErrors();
+        new ConfigurationPlanner(plan, desired, running).plan();
         return plan;
     }
 
@@ -102,11 +108,11 @@ public final class Plan {
      */
     public void apply(NexusClient client) {
         for (ObjectKind kind : ObjectKind.values()) {
-            Map<Boolean, List<Change>> byRemoval = changes.stream()
+            changes.stream()
                     .filter(change -> change.subject().kind() == kind)
-                    .collect(Collectors.partitioningBy(change -> change.action() == Action.REMOVE));
-            ParallelCalls.all(byRemoval.getOrDefault(true, List.of()), change -> write(change, client));
-            ParallelCalls.all(byRemoval.getOrDefault(false, List.of()), change -> write(change, client));
+                    .collect(Collectors.groupingBy(this::phase, TreeMap::new, Collectors.toList()))
+                    .values()
+                    .forEach(phase -> ParallelCalls.all(phase, change -> write(change, client)));
         }
     }
 
@@ -120,6 +126,11 @@ public final class Plan {
             }
             return applied.add(change);
         });
+    }
+
+    /** Orders the changes of one kind: the removals come first, and the deferred changes last. */
+    private int phase(Change change) {
+        return change.action() == Action.REMOVE ? 0 : deferred.contains(change.subject()) ? 2 : 1;
     }
 
     /** The cluster keeps a RADIUS attribute that a limited credential may not remove, and an older node ignores a new field. */

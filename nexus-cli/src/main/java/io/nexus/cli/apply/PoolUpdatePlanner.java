@@ -127,11 +127,17 @@ final class PoolUpdatePlanner {
     }
 
     private void stopAtReplacement(String field, String reason) {
-        stop(
-                field,
-                reason
-                        + " Describe the new pool under another id. Then drain this one, and delete it when it is empty:",
-                update().option("--drain"));
+        String advice = reason
+                + " Keep this pool as it is, describe the new one under another id, and put both into one group ("
+                + PoolRemovalAdvice.PAGE + ").";
+        if (!before.terms().draining() && new PoolRemovalAdvice(desired, running).canDrain(List.of(before.id()))) {
+            stop(
+                    field,
+                    advice + " Another pool of its group can already take the logins, so you can drain this one now:",
+                    PoolRemovalAdvice.drain(before.id()));
+        } else {
+            stop(field, advice);
+        }
     }
 
     private void checkShrink() {

@@ -3,15 +3,17 @@ package io.nexus.cli.doctor;
 import io.nexus.api.v1.Alert;
 import io.nexus.cli.doctor.Finding.Check;
 import io.nexus.cli.doctor.Finding.Severity;
+import io.nexus.server.service.check.ConfigurationProblem;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * Quotes the critical alerts about addresses, pools and pool groups, and the alerts about backups; other checks cover
+ * Quotes the critical alerts about addresses, pools and pool groups, and the alerts about backups and the configuration; other checks cover
  * nodes, segments and BNGs. Only a collision is a failure, because the cluster itself gave the address out twice.
  */
 final class AlertCheck {
@@ -48,6 +50,8 @@ final class AlertCheck {
 
     private static boolean isQuoted(Alert alert) {
         return alert.getKind().startsWith("BACKUP_")
+                || Stream.of(ConfigurationProblem.Kind.values())
+                        .anyMatch(kind -> kind.name().equals(alert.getKind()))
                 || (alert.getSeverity().equals("CRITICAL")
                         && KINDS.matcher(alert.getKind()).matches());
     }

@@ -38,6 +38,7 @@ public record GroupChange(String id, List<String> before, List<String> pools) {
                         .setId(id)
                         .addAllPools(OptimisticUpdates.merge(before, pools, read.getPoolsList()))
                         .setIfRevision(read.getRevision())
+                        .setForce(true) // an import removes pools from a group only between two of its steps
                         .build()));
     }
 }

@@ -43,7 +43,8 @@ public record PoolUpdate(PoolSpec from, PoolSpec to) {
             request.setIfRevision(read.getRevision());
         }
         if (!requestIdPrefix.isEmpty()) {
-            request.setRequestId(requestIdPrefix + UUID.randomUUID());
+            // Only a split has a prefix. It closes its pool on purpose, and opens the pieces afterwards.
+            request.setRequestId(requestIdPrefix + UUID.randomUUID()).setForce(true);
         }
         return OptimisticUpdates.isApplied(client.updatePool(request.build()));
     }

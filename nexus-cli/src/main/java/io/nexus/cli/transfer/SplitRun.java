@@ -8,6 +8,7 @@ import io.nexus.api.client.NexusStream;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.CreatePoolRequest;
+import io.nexus.api.v1.DeleteGroupRequest;
 import io.nexus.api.v1.DeletePoolRequest;
 import io.nexus.api.v1.Group;
 import io.nexus.api.v1.Pool;
@@ -185,8 +186,8 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
                                 .toList(),
                         current);
             }
-            Responses.await(
-                    client.deletePool(DeletePoolRequest.newBuilder().setId(id).build()));
+            Responses.await(client.deletePool(
+                    DeletePoolRequest.newBuilder().setId(id).setForce(true).build()));
         } catch (NexusClientException failure) {
             if (!RequestWindow.isRefusal(failure)) {
                 throw failure;
@@ -328,7 +329,11 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
         if (!pools.isEmpty()) {
             new GroupChange(id, current.getOrDefault(id, List.of()), pools).apply(client);
         } else if (current.containsKey(id)) {
-            Responses.await(client.catalogue().deleteGroup(id));
+            Responses.await(client.catalogue()
+                    .deleteGroup(DeleteGroupRequest.newBuilder()
+                            .setId(id)
+                            .setForce(true)
+                            .build()));
         }
     }
 

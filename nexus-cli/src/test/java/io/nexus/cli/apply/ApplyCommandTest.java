@@ -464,9 +464,9 @@ final class ApplyCommandTest {
 
         admin.ok("allocate eve --pool care-2");
         assertThat(apply(ExitCode.REFUSED, text.replace("[care-1, care-2]", "[care-1]")))
-                .contains("nexus group update care care-1");
+                .contains("nexus pool update care-2 --drain");
         assertThat(apply(ExitCode.REFUSED, text.replace("[care, care-3]", "[care-3]")))
-                .contains("have allocations (care-2)");
+                .contains("Pool care-2 has 1 allocation");
         apply(ExitCode.OK, text.replace("[care, care-3]", "[care-2]"));
         assertThat(apply(
                         ExitCode.REFUSED,

@@ -188,7 +188,10 @@ class BackupRestoreTest {
             backup(node, full, null);
             node.client
                     .catalogue()
-                    .deleteIsp(DeleteIspRequest.newBuilder().setId("acme").build())
+                    .deleteIsp(DeleteIspRequest.newBuilder()
+                            .setId("acme")
+                            .setForce(true)
+                            .build())
                     .join();
             node.client.catalogue().deleteGroup("all").join();
             RestoreRun.Result result =

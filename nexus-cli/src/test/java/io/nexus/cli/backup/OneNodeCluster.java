@@ -246,7 +246,7 @@ final class OneNodeCluster implements AutoCloseable {
         Isp isp = Isp.newBuilder().setId(id).setRealm(realm).addPools(pool).build();
         client.ask(
                         IspServiceGrpc.getPutIspMethod(),
-                        PutIspRequest.newBuilder().setIsp(isp).build())
+                        PutIspRequest.newBuilder().setIsp(isp).setForce(true).build())
                 .join();
     }
 

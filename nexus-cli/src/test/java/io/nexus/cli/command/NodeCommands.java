@@ -11,6 +11,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Runs commands in this JVM against one node. {@code connection} holds the options that select the node and the key. */
 public record NodeCommands(List<String> connection) {
@@ -20,6 +21,15 @@ public record NodeCommands(List<String> connection) {
 
     /** Returns standard output and standard error. The operands, such as paths, may contain spaces. */
     public String run(ExitCode expected, String command, Object... operands) {
+        return run(code -> code == expected.code(), command, operands);
+    }
+
+    /** Accepts any exit code, for a command whose result depends on the machine. */
+    public String output(String command) {
+        return run(code -> true, command);
+    }
+
+    private String run(Predicate<Integer> isExpected, String command, Object... operands) {
         List<String> arguments = new ArrayList<>(List.of(command.split(" ")));
         for (Object operand : operands) {
             arguments.add(operand.toString());
@@ -31,7 +41,7 @@ public record NodeCommands(List<String> connection) {
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(err))
                 .execute(arguments.toArray(String[]::new));
-        assertThat(code).as("%s: %s %s", command, out, err).isEqualTo(expected.code());
+        assertThat(code).as("%s: %s %s", command, out, err).matches(isExpected, "the expected exit code");
         return out.toString() + err;
     }
 

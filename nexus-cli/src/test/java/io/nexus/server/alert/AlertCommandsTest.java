@@ -234,6 +234,10 @@ final class AlertCommandsTest {
         createPool("-lost", "--cidr=10.4.0.0/24", 0);
         nexus.ok("nexus group create -- -town -v6");
         nexus.ok("nexus group create city member");
+        nexus.ok("nexus pool create --range=10.6.0.1-10.6.0.9 --exclude=10.6.0.1 --ttl=1 -- -north");
+        nexus.ok("nexus pool create --range=10.6.1.1-10.6.1.9 --gateway=10.6.0.1 -- -south");
+        nexus.ok("nexus isp set --realm=odd.example --pool=-north,-south -- -odd");
+        nexus.ok("nexus pool update --exclude= --drain --force -- -north");
         nexus.ok("nexus pool learn --wait=1h -- -lost");
         List<Alert> raised = await().atMost(Duration.ofMinutes(1))
                 .until(
@@ -340,6 +344,7 @@ final class AlertCommandsTest {
             case "WIDER_CIDR" -> "10.1.0.0/24";
             case "FIRST-LAST" -> "10.2.0.1-10.2.0.99";
             case "NEW_POOL" -> "new" + alert.getSubject();
+            case "NEW_GROUP" -> "new-group";
             case "CIDR" -> alert.getSubject().equals("-town") ? "2001:db8:1::/56" : "10.5.0.0/24";
             case "LIST_COMMAND" -> "echo 10.0.0.250";
             case "DIRECTORY" -> "'" + dir.resolve("backup") + "'";

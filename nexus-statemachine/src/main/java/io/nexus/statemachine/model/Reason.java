@@ -67,7 +67,10 @@ public enum Reason {
     CREDENTIAL_REFUSED(64),
 
     // The cluster is below the lowest feature level at which this version accepts writes; nothing was changed.
-    UPGRADE_NOT_FINALIZED(49);
+    UPGRADE_NOT_FINALIZED(49),
+
+    // The write would stop logins, or let a subscriber get a default gateway; nothing was changed.
+    UNSAFE_CHANGE(51);
 
     private final int code;
 

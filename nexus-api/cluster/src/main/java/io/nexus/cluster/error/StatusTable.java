@@ -131,6 +131,12 @@ public final class StatusTable {
             case CREDENTIAL_EXISTS ->
                 nonRetryable(
                         reason, Status.Code.ALREADY_EXISTS, 409, "use another name, or revoke the existing credential");
+            case UNSAFE_CHANGE ->
+                nonRetryable(
+                        reason,
+                        Status.Code.FAILED_PRECONDITION,
+                        409,
+                        "follow the message, or set `force` if logins are meant to stop");
             case CREDENTIAL_REFUSED ->
                 nonRetryable(
                         reason,

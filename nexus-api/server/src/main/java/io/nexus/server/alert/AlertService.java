@@ -111,6 +111,7 @@ public final class AlertService {
                         ? ConflictAlerts.byAddress(conflicts, context.scope())
                         : ConflictAlerts.byPool(conflicts));
         alerts.addAll(TwoAllocatorAlerts.of(survey.overlaps(), context.directory(), isUnlimited && caller.mayRead));
+        alerts.addAll(ConfigurationAlerts.of(context));
         alerts.addAll(LearningAlerts.of(context, bngs, clock.millis()));
         alerts.addAll(OverdueTableAlerts.of(context, bngs, caller.mayRead, clock.millis()));
         alerts.addAll(CredentialAlerts.of(

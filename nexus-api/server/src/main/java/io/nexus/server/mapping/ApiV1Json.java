@@ -53,6 +53,7 @@ public final class ApiV1Json {
             "shrinking",
             "learning",
             "forecast",
+            "warnings",
             "as_of");
 
     private ApiV1Json() {}

@@ -24,6 +24,7 @@ import io.nexus.statemachine.model.PoolRange;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.StaticOrigin;
+import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -129,8 +130,11 @@ public final class PoolMapper {
     }
 
     /** Builds the response to a create or an update. */
-    public static Pool written(PoolView pool, Token token) {
-        return pool(pool).toBuilder().setToken(token.encode()).build();
+    public static Pool written(PoolView pool, Token token, List<String> warnings) {
+        return pool(pool).toBuilder()
+                .setToken(token.encode())
+                .addAllWarnings(warnings)
+                .build();
     }
 
     public static ReserveResponse changed(boolean changed, Token token) {

@@ -35,6 +35,7 @@ import io.nexus.server.service.CommandIds;
 import io.nexus.server.service.access.CallContextFactory;
 import io.nexus.server.service.access.CredentialDirectory;
 import io.nexus.server.service.access.RevocationFence;
+import io.nexus.server.service.check.LoginRoute;
 import io.nexus.server.service.directory.PoolResolver;
 import io.nexus.server.service.directory.StorePoolDirectory;
 import io.nexus.server.service.read.UnusedSegmentView;
@@ -135,7 +136,14 @@ final class NodeBaseFactory {
                 store,
                 pools,
                 ids,
-                new CallContextFactory(pools, resolver, ids, credentials::credentials, fence),
+                new CallContextFactory(
+                        pools,
+                        resolver,
+                        ids,
+                        credentials::credentials,
+                        fence,
+                        () -> radiusClients.get().all().stream()
+                                .map(client -> LoginRoute.ofClient(client.name(), client.pools()))),
                 credentials,
                 fence,
                 records,

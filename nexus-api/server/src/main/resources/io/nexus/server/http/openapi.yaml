@@ -671,7 +671,7 @@ paths:
         '403': {$ref: '#/components/responses/Forbidden'}
         '409':
           $ref: '#/components/responses/Error'
-          description: The request conflicts with the current state (POOL_EXISTS, POOL_OVERLAPS, REQUEST_ID_REUSED).
+          description: The request conflicts with the current state (POOL_EXISTS, POOL_OVERLAPS, REQUEST_ID_REUSED, UNSAFE_CHANGE).
         '410': {$ref: '#/components/responses/RetryExpired'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '429': {$ref: '#/components/responses/RateLimited'}
@@ -709,6 +709,7 @@ paths:
       description: Only the fields in the body change.
       parameters:
         - $ref: '#/components/parameters/Id'
+        - $ref: '#/components/parameters/Force'
         - $ref: '#/components/parameters/RetryAge'
       requestBody:
         required: true
@@ -725,7 +726,7 @@ paths:
           $ref: '#/components/responses/Error'
           description: >-
             The request conflicts with the current state (ADDRESS_TAKEN, POOL_OVERLAPS, REQUEST_ID_REUSED,
-            ADDRESS_RESERVED, POOL_CHANGED).
+            ADDRESS_RESERVED, POOL_CHANGED, UNSAFE_CHANGE).
         '410': {$ref: '#/components/responses/RetryExpired'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '429': {$ref: '#/components/responses/RateLimited'}
@@ -739,6 +740,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/Id'
         - $ref: '#/components/parameters/RequestId'
+        - $ref: '#/components/parameters/Force'
         - $ref: '#/components/parameters/RetryAge'
       responses:
         '204':
@@ -749,7 +751,7 @@ paths:
         '404': {$ref: '#/components/responses/PoolNotFound'}
         '409':
           $ref: '#/components/responses/Error'
-          description: The request conflicts with the current state (POOL_IN_USE, REQUEST_ID_REUSED).
+          description: The request conflicts with the current state (POOL_IN_USE, REQUEST_ID_REUSED, UNSAFE_CHANGE).
         '410': {$ref: '#/components/responses/RetryExpired'}
         '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/InternalError'}
@@ -1101,6 +1103,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/Id'
         - $ref: '#/components/parameters/IfRevision'
+        - $ref: '#/components/parameters/Force'
         - $ref: '#/components/parameters/RetryAge'
       requestBody:
         required: true
@@ -1115,7 +1118,7 @@ paths:
         '404': {$ref: '#/components/responses/PoolNotFound'}
         '409':
           $ref: '#/components/responses/Error'
-          description: The request conflicts with the current state (POOL_SEALED, REQUEST_ID_REUSED).
+          description: The request conflicts with the current state (POOL_SEALED, REQUEST_ID_REUSED, UNSAFE_CHANGE).
         '410': {$ref: '#/components/responses/RetryExpired'}
         '412': {$ref: '#/components/responses/PreconditionFailed'}
         '413': {$ref: '#/components/responses/TooLarge'}
@@ -1131,6 +1134,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/Id'
         - $ref: '#/components/parameters/RequestId'
+        - $ref: '#/components/parameters/Force'
         - $ref: '#/components/parameters/RetryAge'
       responses:
         '204':
@@ -1141,7 +1145,7 @@ paths:
         '404': {$ref: '#/components/responses/PoolNotFound'}
         '409':
           $ref: '#/components/responses/Error'
-          description: The request conflicts with the current state (POOL_IN_USE, REQUEST_ID_REUSED).
+          description: The request conflicts with the current state (POOL_IN_USE, REQUEST_ID_REUSED, UNSAFE_CHANGE).
         '410': {$ref: '#/components/responses/RetryExpired'}
         '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/InternalError'}
@@ -1201,6 +1205,7 @@ paths:
         - $ref: '#/components/parameters/Id'
         - $ref: '#/components/parameters/IfRevision'
         - $ref: '#/components/parameters/IfNoneMatch'
+        - $ref: '#/components/parameters/Force'
         - $ref: '#/components/parameters/RetryAge'
       requestBody:
         required: true
@@ -1219,7 +1224,7 @@ paths:
         '409':
           $ref: '#/components/responses/Error'
           description: >-
-            The request conflicts with the current state (POOL_EXHAUSTED, POOL_SEALED, REQUEST_ID_REUSED, REALM_TAKEN).
+            The request conflicts with the current state (POOL_EXHAUSTED, POOL_SEALED, REQUEST_ID_REUSED, REALM_TAKEN, UNSAFE_CHANGE).
         '410': {$ref: '#/components/responses/RetryExpired'}
         '412': {$ref: '#/components/responses/PreconditionFailed'}
         '413': {$ref: '#/components/responses/TooLarge'}
@@ -1235,6 +1240,7 @@ paths:
         - $ref: '#/components/parameters/Id'
         - $ref: '#/components/parameters/IfRevision'
         - $ref: '#/components/parameters/RequestId'
+        - $ref: '#/components/parameters/Force'
         - $ref: '#/components/parameters/RetryAge'
       responses:
         '204':
@@ -1244,7 +1250,7 @@ paths:
         '403': {$ref: '#/components/responses/Forbidden'}
         '409':
           $ref: '#/components/responses/Error'
-          description: The request conflicts with the current state (REQUEST_ID_REUSED).
+          description: The request conflicts with the current state (REQUEST_ID_REUSED, UNSAFE_CHANGE).
         '410': {$ref: '#/components/responses/RetryExpired'}
         '412': {$ref: '#/components/responses/PreconditionFailed'}
         '429': {$ref: '#/components/responses/RateLimited'}
@@ -2235,6 +2241,11 @@ components:
       in: query
       schema: {type: string}
       description: Return only allocations made on this circuit.
+    Force:
+      name: force
+      in: query
+      schema: {type: boolean}
+      description: Make the change even if logins then get no address, which otherwise fails with UNSAFE_CHANGE.
     FromLeader:
       name: owner
       in: query
@@ -2907,7 +2918,7 @@ components:
             OWNER_UNREACHABLE, STALE_READ, OUTCOME_UNKNOWN, WRITE_LOST, UNIMPLEMENTED, NODE_STOPPING,
             SEGMENT_RECOVERING, REALM_TAKEN, INVARIANT_BROKEN, UPGRADE_REQUIRED, RETRY_EXPIRED, NO_SUCH_ROUTE,
             METHOD_NOT_ALLOWED, BAD_REQUEST, UNAUTHENTICATED, PERMISSION_DENIED, RATE_LIMITED, CREDENTIAL_EXISTS,
-            CREDENTIAL_REFUSED, UPGRADE_NOT_FINALIZED]
+            CREDENTIAL_REFUSED, UPGRADE_NOT_FINALIZED, UNSAFE_CHANGE]
         field: {type: string, description: The invalid request field.}
         as_of: {$ref: '#/components/schemas/Freshness', description: Position and staleness of the data that the node read.}
 
@@ -3122,6 +3133,7 @@ components:
           description: >-
             Policy for a login that gets only some address families. A write without it keeps the stored value.
         revision: {type: integer, description: Value for the If-Match header.}
+        warnings: {type: array, items: {type: string}, description: 'Only after a write: why the configuration may not work as intended.'}
 
     Keys:
       type: object
@@ -3160,7 +3172,7 @@ components:
       type: object
       required: [kind, severity, subject, summary, advice, commands]
       properties:
-        kind: {type: string, description: 'SEGMENT_NO_QUORUM, UPGRADE_NOT_FINALIZED, ADDRESS_COLLISION, POOL_COLLISIONS, ADDRESS_CONFLICT, POOL_CONFLICTS, POOL_TWO_ALLOCATORS, DISK_STALLED, NODE_DOWN, LINK_BROKEN, RADIUS_UPSTREAM_SILENT, POOL_LEARNING, POOL_AWAITS_TABLE, BNG_FAILOVER_BLOCKED, GROUP_FULL, POOL_FULL, OLD_SHARE_FULL, BNG_SILENT, BNG_PATH_SILENT, BNG_INFERENCE_DISPROVED, BNG_DUPLICATE_ID, BNG_SESSIONS_UNPROTECTED, BNG_TABLE_OVERDUE, POOL_WITHOUT_TABLES, GROUP_NEARLY_FULL, POOL_NEARLY_FULL, CLOCK_UNCONFIRMED, LOG_AHEAD, CREDENTIAL_EXPIRY, CERTIFICATE_EXPIRY, BACKUP_MISSING, BACKUP_OVERDUE, BNG_NO_INTERIM_UPDATES or BNG_SLOW_REPORTS. Releases may add kinds.'}
+        kind: {type: string, description: 'SEGMENT_NO_QUORUM, UPGRADE_NOT_FINALIZED, ADDRESS_COLLISION, POOL_COLLISIONS, ADDRESS_CONFLICT, POOL_CONFLICTS, POOL_TWO_ALLOCATORS, DISK_STALLED, NODE_DOWN, LINK_BROKEN, RADIUS_UPSTREAM_SILENT, POOL_LEARNING, POOL_AWAITS_TABLE, BNG_FAILOVER_BLOCKED, LOGINS_STOPPED, POOL_GATEWAY_EXPOSED, GROUP_FULL, POOL_FULL, OLD_SHARE_FULL, BNG_SILENT, BNG_PATH_SILENT, BNG_INFERENCE_DISPROVED, BNG_DUPLICATE_ID, BNG_SESSIONS_UNPROTECTED, BNG_TABLE_OVERDUE, POOL_WITHOUT_TABLES, GROUP_NEARLY_FULL, POOL_NEARLY_FULL, ISP_POOL_UNUSED, POOL_LEASE_SHORT, CLOCK_UNCONFIRMED, LOG_AHEAD, CREDENTIAL_EXPIRY, CERTIFICATE_EXPIRY, BACKUP_MISSING, BACKUP_OVERDUE, BNG_NO_INTERIM_UPDATES or BNG_SLOW_REPORTS. Releases may add kinds.'}
         severity: {type: string, description: 'CRITICAL if subscribers are affected or about to be, else WARNING.'}
         subject: {type: string, description: 'The address, the segment number, or the name of the pool, group, BNG, node or credential.'}
         summary: {type: string, description: A headline. The wording may change.}
@@ -3331,7 +3343,7 @@ components:
         bng: {type: string}
         pool_id: {type: string, description: A pool or pool group; empty if unknown or outside the caller's scope.}
         is_group: {type: boolean, description: pool_id names a pool group.}
-        reason: {type: string, description: 'An error reason, UPSTREAM_REJECT or UPSTREAM_TIMEOUT.'}
+        reason: {type: string, description: 'An error reason, NO_POOL, UPSTREAM_REJECT or UPSTREAM_TIMEOUT.'}
         message: {type: string, description: 'The latest error. Empty for a limited credential, unless the request had the same limits.'}
         advice: {type: string, description: What to do; may be empty.}
         remedy: {type: string, description: A POSIX shell command that shows or removes the cause; may be empty.}
@@ -4031,6 +4043,7 @@ components:
             net_per_hour_24h: {type: number, description: 'The same, weighted towards the last day.'}
             full_in_seconds: {type: integer, description: Absent if usage is not growing or there are too few samples.}
         as_of: {$ref: '#/components/schemas/Freshness', description: Position and staleness of the data that the node read.}
+        warnings: {type: array, items: {type: string}, description: 'Only after a write: why the configuration may not work as intended.'}
 
     Readiness:
       type: object
@@ -4610,7 +4623,7 @@ components:
             OWNER_UNREACHABLE, STALE_READ, OUTCOME_UNKNOWN, WRITE_LOST, UNIMPLEMENTED, NODE_STOPPING,
             SEGMENT_RECOVERING, REALM_TAKEN, INVARIANT_BROKEN, UPGRADE_REQUIRED, RETRY_EXPIRED, NO_SUCH_ROUTE,
             METHOD_NOT_ALLOWED, BAD_REQUEST, UNAUTHENTICATED, PERMISSION_DENIED, RATE_LIMITED, CREDENTIAL_EXISTS,
-            CREDENTIAL_REFUSED, UPGRADE_NOT_FINALIZED]
+            CREDENTIAL_REFUSED, UPGRADE_NOT_FINALIZED, UNSAFE_CHANGE]
 
     VerifyBody:
       type: object

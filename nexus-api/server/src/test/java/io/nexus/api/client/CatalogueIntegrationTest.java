@@ -51,8 +51,10 @@ final class CatalogueIntegrationTest {
                     .as("an ISP names it")
                     .isEqualTo("POOL_IN_USE");
             nexus.await(c -> c.catalogue()
-                            .deleteIsp(
-                                    DeleteIspRequest.newBuilder().setId("acme").build()))
+                            .deleteIsp(DeleteIspRequest.newBuilder()
+                                    .setId("acme")
+                                    .setForce(true)
+                                    .build()))
                     .value();
             String deleted =
                     nexus.await(c -> c.catalogue().deleteGroup("homes")).value().getToken();

@@ -103,7 +103,7 @@ class LoginAtALaggingReplicaTest {
         var isp = new IspService.Request("new", "", "new.example", List.of("homes"), List.of(), Map.of(), "", "");
         cluster.catalogue
                 .isps()
-                .put(isp, null, Idempotency.NONE, LocalCluster.deadline())
+                .put(isp, null, Idempotency.NONE, LocalCluster.deadline().withForce(true)) // skips the barrier
                 .join();
     }
 

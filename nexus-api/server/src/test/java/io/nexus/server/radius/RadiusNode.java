@@ -55,7 +55,11 @@ final class RadiusNode implements AutoCloseable {
 
     void createPool(String id, String cidr, long ttlSeconds) {
         cluster.pools
-                .create(pool(id, cidr, ttlSeconds), "", Idempotency.NONE, LocalCluster.deadline())
+                .create(
+                        pool(id, cidr, ttlSeconds),
+                        "",
+                        Idempotency.NONE,
+                        LocalCluster.deadline().withForce(true))
                 .join();
     }
 

@@ -102,8 +102,9 @@ final class LifeNode {
     }
 
     /** Returns the context of an unlimited call. */
+    /** The simulated operator forces every change, because the simulation is meant to stop logins too. */
     CallContext context() {
-        return contexts.create(Scope.ALL, Long.MAX_VALUE);
+        return contexts.create(Scope.ALL, Long.MAX_VALUE).withForce(true);
     }
 
     private static final class NobodyKnown implements RaftGroupView {

@@ -158,8 +158,9 @@ final class SimulatedNode {
     }
 
     /** Returns the context of an unlimited call. */
+    /** The simulated operator forces every change, because the simulation is meant to stop logins too. */
     CallContext context() {
-        return contexts.create(Scope.ALL, LocalCluster.deadlineNanos());
+        return contexts.create(Scope.ALL, LocalCluster.deadlineNanos()).withForce(true);
     }
 
     CallContext contextWithBngRole(Scope scope) {

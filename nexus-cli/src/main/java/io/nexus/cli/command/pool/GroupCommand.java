@@ -10,6 +10,7 @@ import io.nexus.api.v1.ListGroupsRequest;
 import io.nexus.api.v1.ListGroupsResponse;
 import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.UpdateGroupRequest;
+import io.nexus.cli.command.option.ForceOption;
 import io.nexus.cli.command.option.FreshnessOptions;
 import io.nexus.cli.command.option.RequestIdOption;
 import io.nexus.cli.command.option.ServerOptions;
@@ -154,6 +155,9 @@ public final class GroupCommand {
         @Mixin
         RequestIdOption requestId = new RequestIdOption();
 
+        @Mixin
+        ForceOption force = new ForceOption();
+
         @Parameters(index = "0", paramLabel = "GROUP", description = "Pool group id.")
         String id = "";
 
@@ -173,8 +177,10 @@ public final class GroupCommand {
 
         @Override
         public Integer call() {
-            UpdateGroupRequest.Builder request =
-                    UpdateGroupRequest.newBuilder().setId(id).addAllPools(pools);
+            UpdateGroupRequest.Builder request = UpdateGroupRequest.newBuilder()
+                    .setId(id)
+                    .setForce(force.isSet)
+                    .addAllPools(pools);
             if (ifRevision != null) {
                 request.setIfRevision(ifRevision);
             }
@@ -197,6 +203,9 @@ public final class GroupCommand {
         @Mixin
         RequestIdOption requestId = new RequestIdOption();
 
+        @Mixin
+        ForceOption force = new ForceOption();
+
         @Parameters(paramLabel = "GROUP", description = "Pool group id.")
         String id = "";
 
@@ -204,8 +213,10 @@ public final class GroupCommand {
         public Integer call() {
             List<String> warnings = PoolRemovalWarnings.ofGroup(server, id, List.of());
             var response = server.call(client -> client.catalogue()
-                    .deleteGroup(requestId.applyTo(
-                            DeleteGroupRequest.newBuilder().setId(id).build())));
+                    .deleteGroup(requestId.applyTo(DeleteGroupRequest.newBuilder()
+                            .setId(id)
+                            .setForce(force.isSet)
+                            .build())));
             if (server.json()) {
                 server.show(response);
             } else {

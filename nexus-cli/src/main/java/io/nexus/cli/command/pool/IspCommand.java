@@ -9,6 +9,7 @@ import io.nexus.api.v1.ListIspsRequest;
 import io.nexus.api.v1.ListIspsResponse;
 import io.nexus.api.v1.PutIspRequest;
 import io.nexus.api.v1.PutIspResponse;
+import io.nexus.cli.command.option.ForceOption;
 import io.nexus.cli.command.option.FreshnessOptions;
 import io.nexus.cli.command.option.RequestIdOption;
 import io.nexus.cli.command.option.ServerOptions;
@@ -145,6 +146,9 @@ public final class IspCommand {
         @Mixin
         RequestIdOption requestId = new RequestIdOption();
 
+        @Mixin
+        ForceOption force = new ForceOption();
+
         @Parameters(paramLabel = "ISP", description = "ISP id.")
         String id = "";
 
@@ -227,7 +231,8 @@ public final class IspCommand {
             if (partialLogin != null) {
                 isp.setPartialLogin(partialLogin.name());
             }
-            PutIspRequest.Builder request = PutIspRequest.newBuilder().setIsp(isp);
+            PutIspRequest.Builder request =
+                    PutIspRequest.newBuilder().setIsp(isp).setForce(force.isSet);
             if (ifRevision != null) {
                 request.setIfRevision(ifRevision);
             } else if (!replace) {
@@ -250,6 +255,7 @@ public final class IspCommand {
             } else {
                 server.show(table(response.getIsp()).row("token", response.getToken()));
             }
+            response.getWarningsList().forEach(server::warn);
             warnings.forEach(server::warn);
             return 0;
         }
@@ -275,6 +281,9 @@ public final class IspCommand {
         @Mixin
         RequestIdOption requestId = new RequestIdOption();
 
+        @Mixin
+        ForceOption force = new ForceOption();
+
         @Parameters(paramLabel = "ISP", description = "ISP id.")
         String id = "";
 
@@ -284,7 +293,8 @@ public final class IspCommand {
 
         @Override
         public Integer call() {
-            DeleteIspRequest.Builder request = DeleteIspRequest.newBuilder().setId(id);
+            DeleteIspRequest.Builder request =
+                    DeleteIspRequest.newBuilder().setId(id).setForce(force.isSet);
             if (ifRevision != null) {
                 request.setIfRevision(ifRevision);
             }

@@ -264,6 +264,7 @@ public final class PoolCommand {
 
     /** Shows a pool after a change. It has no forecast, because a second request could fail although the change has succeeded. */
     static void show(ServerOptions server, Pool pool) {
+        pool.getWarningsList().forEach(server::warn);
         show(server, pool, table -> {});
     }
 

@@ -3,6 +3,7 @@ package io.nexus.cli.command.pool;
 import io.nexus.api.client.NexusClientException;
 import io.nexus.api.v1.DeletePoolRequest;
 import io.nexus.api.v1.Pool;
+import io.nexus.cli.command.option.ForceOption;
 import io.nexus.cli.command.option.RequestIdOption;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.common.CommandException;
@@ -25,14 +26,19 @@ final class PoolDeleteCommand implements Callable<Integer> {
     @Mixin
     RequestIdOption requestId = new RequestIdOption();
 
+    @Mixin
+    ForceOption force = new ForceOption();
+
     @Parameters(paramLabel = "POOL", description = "Pool id.")
     String id = "";
 
     @Override
     public Integer call() {
         try {
-            var response = server.call(client -> client.deletePool(
-                    requestId.applyTo(DeletePoolRequest.newBuilder().setId(id).build())));
+            var response = server.call(client -> client.deletePool(requestId.applyTo(DeletePoolRequest.newBuilder()
+                    .setId(id)
+                    .setForce(force.isSet)
+                    .build())));
             if (server.json()) {
                 server.show(response);
             } else {

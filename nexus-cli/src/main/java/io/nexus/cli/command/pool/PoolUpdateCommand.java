@@ -3,6 +3,7 @@ package io.nexus.cli.command.pool;
 import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.UpdatePoolRequest;
+import io.nexus.cli.command.option.ForceOption;
 import io.nexus.cli.command.option.RequestIdOption;
 import io.nexus.cli.command.option.ServerOptions;
 import java.util.ArrayList;
@@ -32,6 +33,9 @@ final class PoolUpdateCommand implements Callable<Integer> {
 
     @Mixin
     RequestIdOption requestId = new RequestIdOption();
+
+    @Mixin
+    ForceOption force = new ForceOption();
 
     @Parameters(paramLabel = "POOL", description = "Pool id.")
     String id = "";
@@ -98,6 +102,7 @@ final class PoolUpdateCommand implements Callable<Integer> {
         UpdatePoolRequest request = UpdatePoolRequest.newBuilder()
                 .setSpec(spec)
                 .addAllFields(fields)
+                .setForce(force.isSet)
                 .build();
         Pool pool = server.call(client -> client.updatePool(requestId.applyTo(request)));
         PoolCommand.show(server, pool);

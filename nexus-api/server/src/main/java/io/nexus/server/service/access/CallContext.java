@@ -3,6 +3,7 @@ package io.nexus.server.service.access;
 import io.nexus.cluster.raft.Author;
 import io.nexus.cluster.raft.CommandRouter;
 import io.nexus.server.service.CommandIds;
+import io.nexus.server.service.check.PoolConfiguration;
 import io.nexus.server.service.directory.PoolDirectory;
 import io.nexus.server.service.directory.PoolResolver;
 import io.nexus.statemachine.model.GroupEntry;
@@ -30,6 +31,7 @@ public final class CallContext implements CommandRouter.Origin {
     private final RevocationFence fence;
     private final long deadlineNanos;
     private final OptionalLong dueNanos;
+    private final boolean isForced;
 
     /** A scope, and the components that it restricts. All unlimited calls share one instance. */
     record Caller(
@@ -38,10 +40,11 @@ public final class CallContext implements CommandRouter.Origin {
             PoolResolver resolver,
             CommandIds ids,
             TenantPools tenants,
-            TenantIds tenantIds) {}
+            TenantIds tenantIds,
+            PoolConfiguration configuration) {}
 
     CallContext(Caller caller, Author author, @Nullable Role role, RevocationFence fence, long deadlineNanos) {
-        this(caller, author, role, fence, deadlineNanos, OptionalLong.empty());
+        this(caller, author, role, fence, deadlineNanos, OptionalLong.empty(), false);
     }
 
     private CallContext(
@@ -50,7 +53,9 @@ public final class CallContext implements CommandRouter.Origin {
             @Nullable Role role,
             RevocationFence fence,
             long deadlineNanos,
-            OptionalLong dueNanos) {
+            OptionalLong dueNanos,
+            boolean isForced) {
+        this.isForced = isForced;
         this.dueNanos = dueNanos;
         this.caller = caller;
         this.author = author;
@@ -100,7 +105,13 @@ public final class CallContext implements CommandRouter.Origin {
         return nanos <= 0
                 ? this
                 : new CallContext(
-                        caller, author, role, fence, deadlineNanos, OptionalLong.of(System.nanoTime() + nanos));
+                        caller,
+                        author,
+                        role,
+                        fence,
+                        deadlineNanos,
+                        OptionalLong.of(System.nanoTime() + nanos),
+                        isForced);
     }
 
     /** Returns whether the call was deferred, even if that time has passed. */
@@ -111,6 +122,20 @@ public final class CallContext implements CommandRouter.Origin {
     @Override
     public long deferralNanos() {
         return dueNanos.isEmpty() ? 0 : Math.max(0, dueNanos.getAsLong() - System.nanoTime());
+    }
+
+    /** Returns a context that records whether the caller insists on a write to the catalogue that stops logins. */
+    public CallContext withForce(boolean force) {
+        return new CallContext(caller, author, role, fence, deadlineNanos, dueNanos, force);
+    }
+
+    public boolean isForced() {
+        return isForced;
+    }
+
+    /** Returns the whole configuration, whatever the caller's scope, because a change can harm another tenant. */
+    public PoolConfiguration configuration() {
+        return caller.configuration;
     }
 
     public Scope scope() {

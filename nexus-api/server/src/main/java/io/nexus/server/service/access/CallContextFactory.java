@@ -2,12 +2,15 @@ package io.nexus.server.service.access;
 
 import io.nexus.cluster.raft.Author;
 import io.nexus.server.service.CommandIds;
+import io.nexus.server.service.check.LocalConfiguration;
+import io.nexus.server.service.check.LoginRoute;
 import io.nexus.server.service.directory.PoolDirectory;
 import io.nexus.server.service.directory.PoolResolver;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.Role;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,13 +21,24 @@ public final class CallContextFactory {
     private final CallContext.Caller unlimited;
     private final RevocationFence fence;
 
-    /** Takes the node's unrestricted components. */
+    /** Creates the factory of a node that has no RADIUS clients file. */
     public CallContextFactory(
             PoolDirectory directory,
             PoolResolver resolver,
             CommandIds ids,
             Supplier<List<Credential>> credentials,
             RevocationFence fence) {
+        this(directory, resolver, ids, credentials, fence, Stream::empty);
+    }
+
+    /** Takes the node's unrestricted components. */
+    public CallContextFactory(
+            PoolDirectory directory,
+            PoolResolver resolver,
+            CommandIds ids,
+            Supplier<List<Credential>> credentials,
+            RevocationFence fence,
+            Supplier<Stream<LoginRoute>> radiusClients) {
         this.fence = fence;
         this.unlimited = new CallContext.Caller(
                 Scope.ALL,
@@ -32,7 +46,8 @@ public final class CallContextFactory {
                 resolver,
                 ids,
                 new TenantPools(directory, resolver.ispPools(), credentials),
-                new TenantIds(directory, resolver.ispPools().catalogue(), credentials));
+                new TenantIds(directory, resolver.ispPools().catalogue(), credentials),
+                new LocalConfiguration(directory, resolver.ispPools().catalogue(), radiusClients));
     }
 
     /**
@@ -65,7 +80,8 @@ public final class CallContextFactory {
                         scope.restrict(unlimited.resolver()),
                         scope.restrict(unlimited.ids()),
                         unlimited.tenants(),
-                        unlimited.tenantIds());
+                        unlimited.tenantIds(),
+                        unlimited.configuration());
         return new CallContext(caller, author, role, fence, deadlineNanos);
     }
 }

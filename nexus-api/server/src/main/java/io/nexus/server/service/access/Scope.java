@@ -4,6 +4,7 @@ import io.nexus.cluster.error.Problem;
 import io.nexus.cluster.error.ProblemException;
 import io.nexus.crdt.Digest;
 import io.nexus.server.service.CommandIds;
+import io.nexus.server.service.check.ConfigurationProblem;
 import io.nexus.server.service.directory.CatalogueDirectory;
 import io.nexus.server.service.directory.IspPools;
 import io.nexus.server.service.directory.PoolDirectory;
@@ -367,5 +368,10 @@ public final class Scope {
             }
             return false;
         }
+    }
+
+    /** Returns whether the caller may know of every pool and ISP that the problem names. */
+    public boolean allowsProblem(ConfigurationProblem problem) {
+        return isUnlimited() || problem.isWithin(this::allowsTarget, this::allowsIsp);
     }
 }

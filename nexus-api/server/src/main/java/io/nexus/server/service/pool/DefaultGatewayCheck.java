@@ -56,8 +56,11 @@ final class DefaultGatewayCheck {
             PoolEntry pool, PoolSpec changed, CallContext context, Supplier<CompletableFuture<T>> change) {
         PoolSpec current = pool.spec();
         Prefix gateway = changed.assumedGateway();
-        if (gateway == null || gateway.equals(current.assumedGateway()) || !current.contains(gateway)) {
+        if (gateway == null || gateway.equals(current.assumedGateway())) {
             return change.get();
+        }
+        if (!current.contains(gateway)) {
+            return requireFreeInOtherPool(changed, context).thenCompose(free -> change.get());
         }
         AddressPlan plan = AddressPlan.of(current);
         long unit = plan.unitContaining(gateway).orElseThrow();
@@ -88,6 +91,19 @@ final class DefaultGatewayCheck {
                                 .handle((unreserved, ignored) -> {
                                     throw problem.exception();
                                 })));
+    }
+
+    /**
+     * Fails with ADDRESS_TAKEN if the pool's default gateway lies in another pool, and a subscriber has had it since before that pool
+     * excluded it.
+     */
+    CompletableFuture<Void> requireFreeInOtherPool(PoolSpec pool, CallContext context) {
+        Prefix gateway = pool.gateway();
+        return gateway == null
+                        || pool.contains(gateway)
+                        || context.directory().containing(pool.space(), gateway) == null
+                ? CompletableFuture.completedFuture(null)
+                : requireFree(gateway, pool, context);
     }
 
     private CompletableFuture<Void> requireFree(Prefix gateway, PoolSpec pool, CallContext context) {

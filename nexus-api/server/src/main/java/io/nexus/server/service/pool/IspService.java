@@ -87,7 +87,7 @@ public final class IspService {
      * @param created false if an ISP with this id existed
      * @param token the consistency token of the catalogue write
      */
-    public record Written(IspEntry entry, boolean created, Token token) {}
+    public record Written(IspEntry entry, boolean created, Token token, List<String> warnings) {}
 
     public record Read(IspEntry entry, ReadPosition asOf, String answeredBy) {}
 
@@ -106,6 +106,7 @@ public final class IspService {
             IspEntry stored = directory.isp(spec.id());
             boolean isKnown = stored != null;
             requireInScope(spec, stored, context);
+            List<String> warnings = ConfigurationGuard.check(context, change -> change.setIsp(spec.id(), spec));
             Command command = write(request, new PutIsp(spec, ifRevision == null ? ANY_REVISION : ifRevision));
             String body = Arrays.toString(CommandCodec.encode(command));
             Command checked = context.scope().isUnlimited()
@@ -125,7 +126,7 @@ public final class IspService {
                     .submit(checked)
                     .thenApply(result -> {
                         Outcome.IspAccepted accepted = (Outcome.IspAccepted) Outcomes.accepted(result);
-                        return new Written(accepted.isp(), accepted.changed() && !isKnown, result.token());
+                        return new Written(accepted.isp(), accepted.changed() && !isKnown, result.token(), warnings);
                     });
         });
     }
@@ -180,6 +181,7 @@ public final class IspService {
             if (stored != null && !context.scope().isUnlimited()) {
                 AttributeGrants.requireRemovable(context.scope().limits().grants(), stored.spec());
             }
+            ConfigurationGuard.check(context, change -> change.setIsp(id, null));
             // Deleting an ISP that does not exist succeeds, whatever revision the caller expects.
             RemoveIsp command = new RemoveIsp(
                     id,

@@ -116,6 +116,7 @@ public final class PoolGroupService {
             return existing("group to update", id, idempotency, context)
                     .thenCompose(group -> {
                         context.tenantIds().requireStillAttributable(context.scope(), group, poolIds);
+                        ConfigurationGuard.check(context, change -> change.setGroup(id, poolIds));
                         return catalogue
                                 .call("update group", id, idempotency, context, poolIds, revision)
                                 .submit(new UpdateGroup(
@@ -136,9 +137,12 @@ public final class PoolGroupService {
         return guard.run(
                 context,
                 () -> existing("group to delete", id, idempotency, context)
-                        .thenCompose(group -> catalogue
-                                .call("delete group", id, idempotency, context)
-                                .submit(new RemoveGroup(group.instance())))
+                        .thenCompose(group -> {
+                            ConfigurationGuard.check(context, change -> change.setGroup(id, null));
+                            return catalogue
+                                    .call("delete group", id, idempotency, context)
+                                    .submit(new RemoveGroup(group.instance()));
+                        })
                         .thenApply(result -> {
                             Outcomes.accepted(result);
                             if (!Outcomes.isReplay(result)) {

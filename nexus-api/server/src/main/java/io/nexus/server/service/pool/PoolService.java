@@ -172,14 +172,14 @@ public final class PoolService {
      * @param created false if the pool already existed with the same definition
      * @param token the consistency token of the catalogue write
      */
-    public record CreatedPool(PoolView pool, boolean created, Token token) {}
+    public record CreatedPool(PoolView pool, boolean created, Token token, List<String> warnings) {}
 
     /**
      * The result of an update.
      *
      * @param token the consistency token of the catalogue write
      */
-    public record ChangedPool(PoolView pool, Token token) {}
+    public record ChangedPool(PoolView pool, Token token, List<String> warnings) {}
 
     /**
      * Creates a pool.
@@ -197,12 +197,19 @@ public final class PoolService {
             PoolEntry existing = context.directory().byId(spec.id()); // repeating its definition needs no grant
             PoolGrants.require(context.scope().limits(), existing == null ? null : existing.spec(), spec);
             SplitFence.checkDefinition(spec, idempotency, context);
-            return catalogue
-                    .call("create pool", spec.id(), idempotency, context, request, node)
-                    .submit(new Command.CreatePool(spec, singleReplicaPools.candidateNodes(spec, node)))
+            boolean isNew = context.configuration().pool(spec.id()) == null;
+            List<String> warnings =
+                    isNew ? ConfigurationGuard.check(context, change -> change.setPool(spec.id(), spec)) : List.of();
+            Command command = new Command.CreatePool(spec, singleReplicaPools.candidateNodes(spec, node));
+            return (isNew
+                            ? gatewayCheck.requireFreeInOtherPool(spec, context)
+                            : CompletableFuture.<Void>completedFuture(null))
+                    .thenCompose(free -> catalogue
+                            .call("create pool", spec.id(), idempotency, context, request, node)
+                            .submit(command))
                     .thenCompose(result -> open(result, context)
                             .thenApply(view ->
-                                    new CreatedPool(view, accepted(result).changed(), result.token())));
+                                    new CreatedPool(view, accepted(result).changed(), result.token(), warnings)));
         });
     }
 
@@ -244,7 +251,7 @@ public final class PoolService {
             return call.submit(new Command.Tick()).thenCompose(earlier -> {
                 accepted(earlier);
                 return Outcomes.isReplay(earlier)
-                        ? changed(earlier, context)
+                        ? changed(earlier, List.of(), context)
                         : update(change, id, idempotency, call, UPDATE_ATTEMPTS_MAX, context);
             });
         });
@@ -268,6 +275,7 @@ public final class PoolService {
             if (required != null && required != entry.revision() && !wanted.equals(entry.spec())) {
                 throw ProvisioningGuard.revisionMismatch(entry.revision(), required);
             }
+            List<String> warnings = ConfigurationGuard.check(context, write -> write.setPool(id, wanted));
             Command command = new Command.UpdatePool(entry.instance(), entry.revision(), wanted);
             return Futures.either(
                     blocks.requireUnaffected(entry, wanted, context)
@@ -275,7 +283,8 @@ public final class PoolService {
                                     entry,
                                     wanted,
                                     context,
-                                    () -> call.submit(command).thenCompose(result -> changed(result, context)))),
+                                    () -> call.submit(command)
+                                            .thenCompose(result -> changed(result, warnings, context)))),
                     CompletableFuture::completedFuture,
                     problem -> problem.reason() == Reason.POOL_CHANGED && attemptsLeft > 1
                             ? update(change, id, idempotency, call, attemptsLeft - 1, context)
@@ -291,8 +300,8 @@ public final class PoolService {
         return blocks;
     }
 
-    private CompletableFuture<ChangedPool> changed(CommandResult result, CallContext context) {
-        return open(result, context).thenApply(view -> new ChangedPool(view, result.token()));
+    private CompletableFuture<ChangedPool> changed(CommandResult result, List<String> warnings, CallContext context) {
+        return open(result, context).thenApply(view -> new ChangedPool(view, result.token(), warnings));
     }
 
     /** Returns the staleness of the replicas that pools are read from. Query it before reading the pools. */
@@ -399,6 +408,7 @@ public final class PoolService {
                             if (!context.scope().allowsPool(entry)) {
                                 throw Scope.outsideTarget(id);
                             }
+                            ConfigurationGuard.check(context, change -> change.setPool(id, null));
                             return deletion.run(entry, context);
                         })
                         .thenApply(token -> {

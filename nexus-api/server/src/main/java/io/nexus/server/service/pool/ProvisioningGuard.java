@@ -29,7 +29,9 @@ final class ProvisioningGuard {
      */
     <T> CompletableFuture<T> run(CallContext context, Supplier<CompletableFuture<T>> change) {
         if (context.scope().isUnlimited()) {
-            return Futures.guarded(change);
+            return context.isForced()
+                    ? Futures.guarded(change)
+                    : tryToCatchUp(context).thenCompose(caughtUp -> Futures.guarded(change));
         }
         return Futures.guarded(() -> freshness.awaitCatalogue(Requests.Freshness.LINEARIZABLE, context.deadlineNanos()))
                 .thenCompose(caughtUp -> change.get())
@@ -71,5 +73,15 @@ final class ProvisioningGuard {
             default -> problem.message();
         };
         return new Problem(problem.reason(), message, problem.field(), problem.retryAfter());
+    }
+
+    /**
+     * Lets {@link ConfigurationGuard} see the changes that were made through other nodes. If the leader does not respond, the write
+     * itself reports that with the usual error.
+     */
+    private CompletableFuture<Boolean> tryToCatchUp(CallContext context) {
+        return Futures.guarded(() -> freshness.awaitCatalogue(
+                        Requests.Freshness.LINEARIZABLE, Futures.partialDeadline(context.deadlineNanos(), 4)))
+                .handle((replicas, thrown) -> thrown == null);
     }
 }

@@ -82,7 +82,7 @@ public final class GroupEndpoint extends GroupServiceGrpc.GroupServiceImplBase {
                         request.getPoolsList(),
                         revision,
                         Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                        context),
+                        context.withForce(request.getForce())),
                 CatalogueMapper::written);
     }
 
@@ -91,7 +91,9 @@ public final class GroupEndpoint extends GroupServiceGrpc.GroupServiceImplBase {
         UnaryCalls.respond(
                 observer,
                 context -> groups.delete(
-                        request.getId(), Idempotency.of(request.getRequestId(), request.getRetryAgeMs()), context),
+                        request.getId(),
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                        context.withForce(request.getForce())),
                 token -> DeleteGroupResponse.newBuilder()
                         .setToken(token.encode())
                         .build());

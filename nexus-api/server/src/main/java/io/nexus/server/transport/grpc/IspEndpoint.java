@@ -31,9 +31,10 @@ public final class IspEndpoint extends IspServiceGrpc.IspServiceImplBase {
                         CatalogueMapper.request(request.getIsp()),
                         request.hasIfRevision() ? Integer.valueOf(request.getIfRevision()) : null,
                         Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                        context),
+                        context.withForce(request.getForce())),
                 written -> PutIspResponse.newBuilder()
                         .setIsp(CatalogueMapper.isp(written.entry()))
+                        .addAllWarnings(written.warnings())
                         .setCreated(written.created())
                         .setToken(written.token().encode())
                         .build());
@@ -73,7 +74,7 @@ public final class IspEndpoint extends IspServiceGrpc.IspServiceImplBase {
                         request.getId(),
                         request.hasIfRevision() ? Integer.valueOf(request.getIfRevision()) : null,
                         Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                        context),
+                        context.withForce(request.getForce())),
                 token -> DeleteIspResponse.newBuilder().setToken(token.encode()).build());
     }
 }

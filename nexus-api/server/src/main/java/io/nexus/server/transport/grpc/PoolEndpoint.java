@@ -46,7 +46,7 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
                         request.getNode(),
                         Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
                         context),
-                created -> PoolMapper.written(created.pool(), created.token()));
+                created -> PoolMapper.written(created.pool(), created.token(), created.warnings()));
     }
 
     @Override
@@ -79,8 +79,8 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
                 context -> pools.update(
                         PoolMapper.request(request),
                         Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                        context),
-                changed -> PoolMapper.written(changed.pool(), changed.token()));
+                        context.withForce(request.getForce())),
+                changed -> PoolMapper.written(changed.pool(), changed.token(), changed.warnings()));
     }
 
     @Override
@@ -126,7 +126,9 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
         UnaryCalls.respond(
                 observer,
                 context -> pools.delete(
-                        request.getId(), Idempotency.of(request.getRequestId(), request.getRetryAgeMs()), context),
+                        request.getId(),
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                        context.withForce(request.getForce())),
                 token ->
                         DeletePoolResponse.newBuilder().setToken(token.encode()).build());
     }

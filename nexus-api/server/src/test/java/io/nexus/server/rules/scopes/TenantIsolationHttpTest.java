@@ -158,7 +158,7 @@ final class TenantIsolationHttpTest {
         red.allocate("02:aa:00:00:00:01", "red-1");
         assertThat(red.get("/api/v1/allocations").body()).contains("02:aa:00").doesNotContain("02-AA");
 
-        admin.expect(200, "PATCH", "/api/v1/pools/red-1", "{'draining':true}");
+        admin.expect(200, "PATCH", "/api/v1/pools/red-1?force=true", "{'draining':true}");
         String request = "{'subscriber_id':'jane','pool_id':'red-1'}";
         admin.expect(422, "POST", "/api/v1/allocations", request);
         red.expect(409, "POST", "/api/v1/allocations", request);
@@ -313,7 +313,7 @@ final class TenantIsolationHttpTest {
         admin.expect(
                 200,
                 "PUT",
-                "/api/v1/isps/blue-isp",
+                "/api/v1/isps/blue-isp?force=true",
                 "{'realm':'new.example','pools':['blue-group'],'second_line':'reject'}");
         red.expect(204, "POST", ACCOUNTING, packet("zoe@new.example", session + "'Start'"));
 

@@ -111,16 +111,16 @@ public final class ApiV1Routes {
         body.rejectUnknownFields(ApiV1Json.READ_ONLY_POOL_FIELDS);
         exchange.respond(pools.create(request, node, idempotency, exchange.context()), created -> {
             exchange.token(created.token());
-            exchange.json(created.created() ? 201 : 200, ApiV1Json.pool(created.pool()));
+            exchange.json(created.created() ? 201 : 200, ApiV1Json.pool(created.pool()), created.warnings());
         });
     }
 
     private void updatePool(Exchange exchange) {
         JsonFields body = exchange.body();
         Requests.PoolChange change = RequestParser.poolUpdate(exchange.path("id"), body);
-        exchange.respond(pools.update(change, exchange.idempotency(body), exchange.context()), changed -> {
+        exchange.respond(pools.update(change, exchange.idempotency(body), exchange.forcibleContext()), changed -> {
             exchange.token(changed.token());
-            exchange.json(200, ApiV1Json.pool(changed.pool()));
+            exchange.json(200, ApiV1Json.pool(changed.pool()), changed.warnings());
         });
     }
 
@@ -132,10 +132,11 @@ public final class ApiV1Routes {
     }
 
     private void deletePool(Exchange exchange) {
-        exchange.respond(pools.delete(exchange.path("id"), exchange.idempotency(), exchange.context()), token -> {
-            exchange.token(token);
-            exchange.empty(204);
-        });
+        exchange.respond(
+                pools.delete(exchange.path("id"), exchange.idempotency(), exchange.forcibleContext()), token -> {
+                    exchange.token(token);
+                    exchange.empty(204);
+                });
     }
 
     private void listReservations(Exchange exchange) {

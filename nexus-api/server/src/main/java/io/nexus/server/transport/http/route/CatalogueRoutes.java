@@ -29,7 +29,7 @@ public final class CatalogueRoutes {
     private static final Set<String> READ_ONLY_GROUP_FIELDS = Set.of(
             "id", "revision", "instance", "home", "space", "size", "allocated", "utilization", "addresses", "as_of");
 
-    private static final Set<String> READ_ONLY_ISP_FIELDS = Set.of("id", "revision", "as_of");
+    private static final Set<String> READ_ONLY_ISP_FIELDS = Set.of("id", "revision", "warnings", "as_of");
 
     private final PoolGroupService groups;
     private final IspService isps;
@@ -97,7 +97,7 @@ public final class CatalogueRoutes {
                         pools,
                         revision == null ? ANY_REVISION : revision,
                         idempotency,
-                        exchange.context()),
+                        exchange.forcibleContext()),
                 changed -> sendGroup(exchange, 200, changed));
     }
 
@@ -108,10 +108,11 @@ public final class CatalogueRoutes {
                             "is not supported here, because deleting a pool group does not check its revision")
                     .exception();
         }
-        exchange.respond(groups.delete(exchange.path("id"), exchange.idempotency(), exchange.context()), token -> {
-            exchange.token(token);
-            exchange.empty(204);
-        });
+        exchange.respond(
+                groups.delete(exchange.path("id"), exchange.idempotency(), exchange.forcibleContext()), token -> {
+                    exchange.token(token);
+                    exchange.empty(204);
+                });
     }
 
     private static void sendGroup(Exchange exchange, int status, PoolGroupService.Written written) {
@@ -152,16 +153,21 @@ public final class CatalogueRoutes {
                 body.text("partial_login"));
         Idempotency idempotency = exchange.idempotency(body);
         body.rejectUnknownFields(READ_ONLY_ISP_FIELDS);
-        exchange.respond(isps.put(request, expectedRevision(exchange), idempotency, exchange.context()), written -> {
-            exchange.token(written.token());
-            exchange.json(written.created() ? 201 : 200, ispWithEtag(exchange, written.entry()));
-        });
+        exchange.respond(
+                isps.put(request, expectedRevision(exchange), idempotency, exchange.forcibleContext()), written -> {
+                    exchange.token(written.token());
+                    exchange.json(
+                            written.created() ? 201 : 200, ispWithEtag(exchange, written.entry()), written.warnings());
+                });
     }
 
     private void deleteIsp(Exchange exchange) {
         exchange.respond(
                 isps.delete(
-                        exchange.path("id"), expectedRevision(exchange), exchange.idempotency(), exchange.context()),
+                        exchange.path("id"),
+                        expectedRevision(exchange),
+                        exchange.idempotency(),
+                        exchange.forcibleContext()),
                 token -> {
                     exchange.token(token);
                     exchange.empty(204);

@@ -199,6 +199,11 @@ public final class Exchange {
         }
     }
 
+    /** Returns the context of a write to the catalogue, which the parameter {@code force} can confirm. */
+    CallContext forcibleContext() {
+        return context().withForce(flag("force"));
+    }
+
     boolean flag(String name) {
         String value = query(name);
         if (value != null && !value.equals("true") && !value.equals("false")) {
@@ -389,6 +394,12 @@ public final class Exchange {
 
     void json(int status, ObjectNode body) {
         context.status(status).contentType(JSON).result(body.toString().getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Sends the result of a write, with the field {@code warnings} if there are any. */
+    void json(int status, ObjectNode body, List<String> warnings) {
+        warnings.forEach(warning -> body.withArrayProperty("warnings").add(warning));
+        json(status, body);
     }
 
     void text(int status, String contentType, String body) {

@@ -1,0 +1,60 @@
+package io.nexus.server.service.check;
+
+import io.nexus.cluster.common.Remedy;
+import io.nexus.server.service.check.ConfigurationProblem.Kind;
+import io.nexus.statemachine.model.AddressRange;
+import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.Prefix;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Finds the problems in the settings of one pool. Pure. */
+public final class PoolChecks {
+    /** A shorter lease time is most likely a number whose unit was forgotten. */
+    private static final long LEASE_SECONDS_MIN = 60;
+
+    private PoolChecks() {}
+
+    public static Stream<ConfigurationProblem> problems(PoolSpec pool, PoolConfiguration configuration) {
+        return Stream.concat(exposedGateway(pool, configuration), shortLease(pool));
+    }
+
+    /** A pool withholds its own default gateway, but that of a range may lie in another pool, which knows nothing of it. */
+    private static Stream<ConfigurationProblem> exposedGateway(PoolSpec pool, PoolConfiguration configuration) {
+        Prefix gateway = pool.gateway();
+        PoolSpec other =
+                gateway == null || pool.contains(gateway) ? null : configuration.containing(pool.space(), gateway);
+        if (gateway == null
+                || other == null
+                || other.addresses().overlaps(pool.addresses()) // the catalogue rejects such a pool
+                || !ChoosableAddresses.mayAllocate(other, gateway)) {
+            return Stream.empty();
+        }
+        String exclusions = Stream.concat(
+                        other.exclusions().stream().map(AddressRange::toString), Stream.of(gateway.address()))
+                .collect(Collectors.joining(","));
+        return Stream.of(new ConfigurationProblem(
+                Kind.POOL_GATEWAY_EXPOSED,
+                null,
+                List.of(other.id(), pool.id()),
+                "Pool " + other.id() + " can give a subscriber " + gateway.address()
+                        + ", which is the default gateway of pool " + pool.id(),
+                "Add the address to the exclusions of pool " + other.id() + ".",
+                List.of(Remedy.nexus("pool update").operand(other.id()).option("--exclude", exclusions))));
+    }
+
+    private static Stream<ConfigurationProblem> shortLease(PoolSpec pool) {
+        long seconds = pool.defaultTtlSeconds();
+        return seconds == 0 || seconds >= LEASE_SECONDS_MIN
+                ? Stream.empty()
+                : Stream.of(new ConfigurationProblem(
+                        Kind.POOL_LEASE_SHORT,
+                        null,
+                        List.of(pool.id()),
+                        "The lease time of pool " + pool.id() + " is only " + seconds + " s",
+                        "A number without a unit counts as seconds, and a client that renews later loses its address."
+                                + " Write the unit, as in " + seconds + "h.",
+                        List.of(Remedy.nexus("pool update").operand(pool.id()).option("--ttl", seconds + "h"))));
+    }
+}

@@ -1,0 +1,40 @@
+package io.nexus.server.service.check;
+
+import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.Prefix;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The pools, pool groups and login routes of a cluster, as they are or as a change would leave them. Never blocks. */
+public interface PoolConfiguration {
+
+    @Nullable
+    PoolSpec pool(String id);
+
+    /** Returns the pool ids of a pool group, or null if there is no such group. */
+    @Nullable
+    List<String> group(String id);
+
+    Stream<PoolSpec> pools();
+
+    Stream<LoginRoute> routes();
+
+    /** Returns the number of the pool's allocations. */
+    long allocated(String poolId);
+
+    /** Returns whether every address of the pool is allocated now. */
+    boolean isFull(String poolId);
+
+    default @Nullable PoolSpec containing(String space, Prefix address) {
+        return pools().filter(pool -> pool.space().equals(space) && pool.contains(address))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns the pool ids of a pool group, or else the id itself. */
+    default List<String> members(String poolOrGroupId) {
+        List<String> group = group(poolOrGroupId);
+        return group == null ? List.of(poolOrGroupId) : group;
+    }
+}
