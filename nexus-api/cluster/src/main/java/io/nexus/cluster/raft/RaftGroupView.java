@@ -40,6 +40,11 @@ public interface RaftGroupView {
         public long raftTerm() {
             return term & RAFT_TERM_MASK;
         }
+
+        /** Returns whether the replica's term may confirm a leader. A missing or stopped replica confirms none. */
+        public boolean mayConfirmTerm() {
+            return hosted && condition != Condition.STOPPED;
+        }
     }
 
     /** The life-cycle state of a replica. An INSTALLING replica is fetching a snapshot of the segment. */

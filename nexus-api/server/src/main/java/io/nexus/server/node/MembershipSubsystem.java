@@ -31,6 +31,7 @@ import io.nexus.cluster.membership.heartbeat.HeartbeatSender;
 import io.nexus.cluster.membership.heartbeat.HeartbeatSettings;
 import io.nexus.cluster.membership.heartbeat.ObservedCluster;
 import io.nexus.cluster.membership.heartbeat.QuorumLeadershipCheck;
+import io.nexus.cluster.membership.heartbeat.TermReports;
 import io.nexus.cluster.membership.identity.DiskMarks;
 import io.nexus.cluster.membership.identity.NodeIdentity;
 import io.nexus.cluster.membership.link.LinkMonitor;
@@ -76,6 +77,7 @@ public final class MembershipSubsystem implements AutoCloseable {
     private final DiskMarks marks;
     private final FailureDetector failureDetector;
     private final QuorumLeadershipCheck leadershipCheck;
+    private final TermReports termReports;
     private final HeartbeatSender heartbeats;
     private final RaftPortProber raftPorts;
     private final ReachCollector reach;
@@ -152,6 +154,7 @@ public final class MembershipSubsystem implements AutoCloseable {
                 threads.cluster(),
                 dependencies.checkExecutor,
                 (segment, confirmation) -> freshness.recordLeadership(segment, confirmation.asOfNanos()));
+        this.termReports = new TermReports(self.selfId(), self.groups(), marks);
         this.heartbeats = new HeartbeatSender(
                 self,
                 base.topology,
@@ -279,6 +282,10 @@ public final class MembershipSubsystem implements AutoCloseable {
 
     public LeadershipCheck leadershipCheck() {
         return leadershipCheck;
+    }
+
+    public TermReports termReports() {
+        return termReports;
     }
 
     public Connectivity connectivity() {

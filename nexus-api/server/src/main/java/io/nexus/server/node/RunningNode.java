@@ -112,6 +112,7 @@ final class RunningNode implements AutoCloseable {
     private final LookupThreads lookupThreads = new LookupThreads(LOOKUP_THREADS);
     private final RecentClaimDecisions claimDecisions = new RecentClaimDecisions();
     private final UnattributedReleases unattributedReleases = new UnattributedReleases();
+    private final ReadSources readSources;
     private final LocalLookups lookups;
     private final Rebalancer rebalancer;
     private final EnginePreloader preloader = new EnginePreloader();
@@ -182,7 +183,8 @@ final class RunningNode implements AutoCloseable {
         auditor = newAuditor();
         scrubber = newScrubber(progress);
         hub.setCorruptionListener(repairs);
-        lookups = newLookups(waiters);
+        readSources = newReadSources(waiters);
+        lookups = new LocalLookups(readSources, lookupThreads, claimDecisions);
     }
 
     private void divideWindows(ClusterPlan plan) {
@@ -287,20 +289,18 @@ final class RunningNode implements AutoCloseable {
                 failure -> fatal.fatal("The store failed during a scrub.", failure)));
     }
 
-    private LocalLookups newLookups(PositionWaiters waiters) {
-        return new LocalLookups(
-                new ReadSources(
-                        store,
-                        base.pools(),
-                        waiters,
-                        view,
-                        raft.groups(),
-                        membership.leadershipCheck(),
-                        channels,
-                        repairs,
-                        raft.router()::outageTimeoutNanos),
-                lookupThreads,
-                claimDecisions);
+    private ReadSources newReadSources(PositionWaiters waiters) {
+        return new ReadSources(
+                store,
+                base.pools(),
+                waiters,
+                view,
+                raft.groups(),
+                membership.leadershipCheck(),
+                membership.termReports(),
+                channels,
+                repairs,
+                raft.router()::outageTimeoutNanos);
     }
 
     /** Starts the replicas, and only then opens the services to peers and clients. */
@@ -376,16 +376,7 @@ final class RunningNode implements AutoCloseable {
         peerServer.add(feedEndpoint);
         peerServer.add(recordEndpoint);
         recordSync.start(base.identity().isForming());
-        peerServer.add(new LeaderReadEndpoint(
-                store,
-                base.pools(),
-                raft.groups(),
-                segment -> {
-                    raft.groups().readBarrierServed(); // the reader is on another node, and waits for its own replica
-                    return membership.leadershipCheck().confirm(segment);
-                },
-                () -> clusterId,
-                lookupThreads));
+        peerServer.add(new LeaderReadEndpoint(readSources, raft.groups()::readBarrierServed, lookupThreads));
         peerServer.add(RecoveryEndpoint.forPeers(recovery));
         base.recovery().open(recovery);
         incarnationReconciler.start(base.meters());

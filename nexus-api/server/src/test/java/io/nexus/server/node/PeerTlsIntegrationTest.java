@@ -29,9 +29,12 @@ import io.nexus.cluster.peer.v1.ClusterPeerServiceGrpc;
 import io.nexus.cluster.peer.v1.FeedServiceGrpc;
 import io.nexus.cluster.peer.v1.HeartbeatReply;
 import io.nexus.cluster.peer.v1.HeartbeatRequest;
+import io.nexus.cluster.peer.v1.OwnerLookupsRequest;
+import io.nexus.cluster.peer.v1.OwnerReadServiceGrpc;
 import io.nexus.cluster.peer.v1.StreamPosition;
 import io.nexus.cluster.peer.v1.TailBatch;
 import io.nexus.cluster.peer.v1.TailRequest;
+import io.nexus.cluster.peer.v1.TermReport;
 import io.nexus.cluster.tls.CertificateAuthority;
 import io.nexus.cluster.tls.CertifiedKey;
 import io.nexus.cluster.tls.PemWriter;
@@ -147,6 +150,14 @@ class PeerTlsIntegrationTest {
             Channel asItself = caller.peer(nodes.peerAddress(0), id(1));
             assertThat(heartbeat(asItself, id(1)).getNodeId()).isEqualTo(id(0));
             assertThat(heartbeatFailure(asItself, id(2))).contains("names another sender");
+            OwnerLookupsRequest read = OwnerLookupsRequest.newBuilder()
+                    .setClusterId(clusterId)
+                    .setSenderTerms(TermReport.newBuilder().setFrom(id(2)))
+                    .build();
+            assertThatThrownBy(() -> OwnerReadServiceGrpc.newBlockingStub(asItself)
+                            .withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                            .ownerLookups(read))
+                    .hasMessageContaining("names another sender");
             assertThat(heartbeatFailure(caller.peer(nodes.peerAddress(0), id(2)), id(2)))
                     .contains("is for node node-1, not for node node-2");
 

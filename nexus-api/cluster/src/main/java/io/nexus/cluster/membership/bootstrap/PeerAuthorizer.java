@@ -20,6 +20,7 @@ import io.nexus.cluster.peer.tls.TlsCaller;
 import io.nexus.cluster.peer.v1.AnnounceRequest;
 import io.nexus.cluster.peer.v1.HeartbeatRequest;
 import io.nexus.cluster.peer.v1.OwnerGoneRequest;
+import io.nexus.cluster.peer.v1.OwnerLookupsRequest;
 import io.nexus.cluster.peer.v1.TailRequest;
 import io.nexus.cluster.tls.GrpcTls;
 import io.nexus.statemachine.model.ClusterPlan;
@@ -153,6 +154,9 @@ public final class PeerAuthorizer extends ServerTransportFilter implements Serve
             }
             if (request instanceof OwnerGoneRequest notice) {
                 return checkSender(notice.getFrom());
+            }
+            if (request instanceof OwnerLookupsRequest reads && reads.hasSenderTerms()) {
+                return checkSender(reads.getSenderTerms().getFrom());
             }
             if (request instanceof AnnounceRequest announcement) {
                 NodeCertificate certificate = Objects.requireNonNull(caller.certificate());

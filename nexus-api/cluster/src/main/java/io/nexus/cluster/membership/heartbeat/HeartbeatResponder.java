@@ -10,7 +10,6 @@ import io.nexus.cluster.peer.v1.HeartbeatRequest;
 import io.nexus.cluster.peer.v1.LeadClaim;
 import io.nexus.cluster.peer.v1.Progress;
 import io.nexus.cluster.peer.v1.Reach;
-import io.nexus.cluster.raft.RaftGroupView.Condition;
 import io.nexus.cluster.raft.RaftGroupView.GroupState;
 import io.nexus.crdt.Digest;
 import io.nexus.crdt.Position;
@@ -142,7 +141,7 @@ public final class HeartbeatResponder {
 
     private boolean isCurrentTerm(LeadClaim claim) {
         GroupState state = self.groups().group(claim.getSegment());
-        return state.hosted() && state.condition() != Condition.STOPPED && state.term() == claim.getTerm();
+        return state.mayConfirmTerm() && state.term() == claim.getTerm();
     }
 
     private void addSegmentReport(int segment, String senderId, HeartbeatReply.Builder reply) {

@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Batching.</b> Waiting requests share the next round, and a reply counts for a request only if its round began
  * after the request. A round begins once the previous one has its majorities, or {@value #ROUND_SPACING_MILLIS} ms
  * after the previous one began, so an unresponsive replica delays no request. Periodic heartbeats count as rounds too.
+ * A read that another voter sends usually needs no round; see {@link TermReports}.
  *
  * <p>Threads: {@link #confirm} and {@link #latestConfirmation} may be called from any thread. Everything else is
  * confined to the cluster thread.

@@ -34,7 +34,7 @@ final class QuorumRound {
         private final Set<String> members;
         private final Set<String> acks = new HashSet<>();
 
-        private Claim(GroupState state) {
+        Claim(GroupState state) {
             segment = state.segment();
             term = state.term();
             members = Set.copyOf(state.members());
@@ -42,6 +42,14 @@ final class QuorumRound {
 
         int segment() {
             return segment;
+        }
+
+        /** Counts a node that has reported the claimed term, if it is a voter. */
+        Claim ack(String nodeId) {
+            if (members.contains(nodeId)) {
+                acks.add(nodeId);
+            }
+            return this;
         }
 
         boolean hasMajority() {
@@ -74,8 +82,7 @@ final class QuorumRound {
     Claim claim(GroupState state, String selfId) {
         Claim claim = new Claim(state);
         claims.put(claim.segment, claim);
-        addAck(claim, selfId);
-        return claim;
+        return claim.ack(selfId);
     }
 
     /** Counts a peer's acknowledgements, and returns the claims that reached a majority through them. */
@@ -83,15 +90,8 @@ final class QuorumRound {
         return segments.stream()
                 .map(claims::get)
                 .filter(claim -> claim != null && !claim.hasMajority())
-                .filter(claim -> addAck(claim, nodeId).hasMajority())
+                .filter(claim -> claim.ack(nodeId).hasMajority())
                 .toList();
-    }
-
-    private static Claim addAck(Claim claim, String nodeId) {
-        if (claim.members.contains(nodeId)) {
-            claim.acks.add(nodeId);
-        }
-        return claim;
     }
 
     boolean isComplete() {

@@ -163,7 +163,12 @@ public final class DiskMarks {
         if (!known.isEmpty() && mark.getRun() < known.get(0).getRun()) {
             return false; // the run is older than those that are kept
         }
-        return known.stream().noneMatch(run -> run.getNonce() == mark.getNonce() && run.getCount() >= mark.getCount());
+        return known.stream().noneMatch(run -> continues(run, mark));
+    }
+
+    /** Returns whether {@code later} is the same mark as {@code earlier}, or follows it in the same run. */
+    public static boolean continues(DiskMark later, DiskMark earlier) {
+        return later.getNonce() == earlier.getNonce() && later.getCount() >= earlier.getCount();
     }
 
     /** Records a peer's latest mark. It is persisted with this node's next mark. */

@@ -9,6 +9,7 @@ import io.nexus.cluster.peer.v1.OwnerLookupsRequest;
 import io.nexus.cluster.peer.v1.OwnerQuestion;
 import io.nexus.cluster.peer.v1.OwnerReadServiceGrpc;
 import io.nexus.cluster.peer.v1.OwnerReply;
+import io.nexus.cluster.peer.v1.TermReport;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -46,15 +48,22 @@ final class LeaderReadBatcher {
 
     private final Peers peers;
     private final Supplier<String> clusterId;
+    private final Function<List<Integer>, TermReport> termReport;
     private final Executor executor;
     private final Map<Destination, ReadQueue> queues = new ConcurrentHashMap<>();
 
     /**
+     * @param termReport returns this node's current terms in the given segments
      * @param executor runs the continuations of reads that time out
      */
-    LeaderReadBatcher(Peers peers, Supplier<String> clusterId, Executor executor) {
+    LeaderReadBatcher(
+            Peers peers,
+            Supplier<String> clusterId,
+            Function<List<Integer>, TermReport> termReport,
+            Executor executor) {
         this.peers = peers;
         this.clusterId = clusterId;
+        this.termReport = termReport;
         this.executor = executor;
     }
 
@@ -137,7 +146,10 @@ final class LeaderReadBatcher {
             observer.finish(Result.retryable("node " + destination.node + " left the cluster"));
             return;
         }
-        OwnerLookupsRequest.Builder request = OwnerLookupsRequest.newBuilder().setClusterId(clusterId.get());
+        // The terms are read after the batch was taken, because they prove nothing for a read that begins later.
+        OwnerLookupsRequest.Builder request = OwnerLookupsRequest.newBuilder()
+                .setClusterId(clusterId.get())
+                .setSenderTerms(termReport.apply(destination.segments));
         long now = System.nanoTime();
         long timeoutNanos = 1;
         for (PendingRead read : batch) {

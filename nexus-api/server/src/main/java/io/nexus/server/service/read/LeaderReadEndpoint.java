@@ -3,7 +3,7 @@ package io.nexus.server.service.read;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import io.nexus.cluster.membership.LeadershipCheck;
+import io.nexus.cluster.membership.ClusterView;
 import io.nexus.cluster.peer.v1.OwnerAnswer;
 import io.nexus.cluster.peer.v1.OwnerLookupsReply;
 import io.nexus.cluster.peer.v1.OwnerLookupsRequest;
@@ -11,14 +11,11 @@ import io.nexus.cluster.peer.v1.OwnerQuestion;
 import io.nexus.cluster.peer.v1.OwnerReadServiceGrpc;
 import io.nexus.cluster.peer.v1.OwnerReply;
 import io.nexus.cluster.raft.RaftGroupView;
-import io.nexus.server.service.directory.PoolDirectory;
 import io.nexus.statemachine.codec.AllocationCodec;
-import io.nexus.statemachine.storage.NodeStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,32 +25,29 @@ import org.jspecify.annotations.Nullable;
 public final class LeaderReadEndpoint extends OwnerReadServiceGrpc.OwnerReadServiceImplBase {
     private final LinearizableReader reader;
     private final RaftGroupView raftGroups;
-    private final Supplier<String> clusterId;
+    private final ClusterView cluster;
+    private final Runnable onRead;
 
     /**
      * Creates the endpoint.
      *
-     * @param clusterId requests that carry another cluster id are rejected
+     * @param onRead called for each request, whose sender may go on to wait for its own replica
      * @param executor may block on disk
      */
-    public LeaderReadEndpoint(
-            NodeStore store,
-            PoolDirectory directory,
-            RaftGroupView raftGroups,
-            LeadershipCheck leadershipCheck,
-            Supplier<String> clusterId,
-            LookupThreads executor) {
-        this.reader = new LinearizableReader(new StoreReader(store, directory), raftGroups, leadershipCheck, executor);
-        this.raftGroups = raftGroups;
-        this.clusterId = clusterId;
+    public LeaderReadEndpoint(ReadSources sources, Runnable onRead, LookupThreads executor) {
+        this.reader = new LinearizableReader(sources, executor);
+        this.raftGroups = sources.raftGroups();
+        this.cluster = sources.cluster();
+        this.onRead = onRead;
     }
 
     @Override
     public void ownerLookups(OwnerLookupsRequest request, StreamObserver<OwnerLookupsReply> responses) {
-        if (!clusterId.get().equals(request.getClusterId())) {
+        if (!cluster.plan().clusterId().equals(request.getClusterId())) {
             fail(responses, Status.FAILED_PRECONDITION.withDescription("This node belongs to another cluster."));
             return;
         }
+        onRead.run();
         List<OwnerReply.Builder> replies = new ArrayList<>(request.getQuestionsCount());
         List<LinearizableReader.Request> validReads = new ArrayList<>(request.getQuestionsCount());
         List<OwnerReply.Builder> validReplies = new ArrayList<>(request.getQuestionsCount());
@@ -68,20 +62,21 @@ public final class LeaderReadEndpoint extends OwnerReadServiceGrpc.OwnerReadServ
                 reply.setRefusal(String.valueOf(e.getMessage()));
             }
         }
-        CompletableFuture<?> unused = reader.readAll(validReads).whenComplete((results, failure) -> {
-            if (results == null) {
-                fail(responses, Status.UNAVAILABLE.withDescription(String.valueOf(failure)));
-                return;
-            }
-            for (int i = 0; i < results.size(); i++) {
-                OwnerReply.Builder reply = validReplies.get(i);
-                results.get(i).forEach(result -> reply.addAnswers(toMessage(result)));
-            }
-            OwnerLookupsReply.Builder all = OwnerLookupsReply.newBuilder();
-            replies.forEach(all::addReplies);
-            responses.onNext(all.build());
-            responses.onCompleted();
-        });
+        CompletableFuture<?> unused = reader.readAll(validReads, request.getSenderTerms())
+                .whenComplete((results, failure) -> {
+                    if (results == null) {
+                        fail(responses, Status.UNAVAILABLE.withDescription(String.valueOf(failure)));
+                        return;
+                    }
+                    for (int i = 0; i < results.size(); i++) {
+                        OwnerReply.Builder reply = validReplies.get(i);
+                        results.get(i).forEach(result -> reply.addAnswers(toMessage(result)));
+                    }
+                    OwnerLookupsReply.Builder all = OwnerLookupsReply.newBuilder();
+                    replies.forEach(all::addReplies);
+                    responses.onNext(all.build());
+                    responses.onCompleted();
+                });
     }
 
     private OwnerAnswer toMessage(LinearizableReader.LeaderResult result) {

@@ -25,7 +25,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
 import java.util.function.IntToLongFunction;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,13 +63,13 @@ final class LeaderReads {
             Peers peers,
             RaftGroupView raftGroups,
             LinearizableReader localReader,
-            Supplier<String> clusterId,
+            LeaderReadBatcher batcher,
             IntToLongFunction outageTimeoutNanos,
             Executor executor) {
         this.peers = peers;
         this.raftGroups = raftGroups;
         this.localReader = localReader;
-        this.batcher = new LeaderReadBatcher(peers, clusterId, executor);
+        this.batcher = batcher;
         this.outageTimeoutNanos = outageTimeoutNanos;
         this.executor = executor;
     }

@@ -1,6 +1,8 @@
 package io.nexus.server.service.read;
 
 import io.nexus.cluster.membership.LeadershipCheck;
+import io.nexus.cluster.membership.heartbeat.TermReports;
+import io.nexus.cluster.peer.v1.TermReport;
 import io.nexus.cluster.raft.RaftGroupView;
 import io.nexus.crdt.Branches.Coverage;
 import io.nexus.crdt.Position;
@@ -27,13 +29,14 @@ final class LinearizableReader {
     private final StoreReader reader;
     private final RaftGroupView raftGroups;
     private final LeadershipCheck leadershipCheck;
+    private final TermReports termReports;
     private final LookupThreads executor;
 
-    LinearizableReader(
-            StoreReader reader, RaftGroupView raftGroups, LeadershipCheck leadershipCheck, LookupThreads executor) {
-        this.reader = reader;
-        this.raftGroups = raftGroups;
-        this.leadershipCheck = leadershipCheck;
+    LinearizableReader(ReadSources sources, LookupThreads executor) {
+        this.reader = new StoreReader(sources.store(), sources.directory());
+        this.raftGroups = sources.raftGroups();
+        this.leadershipCheck = sources.leadershipCheck();
+        this.termReports = sources.termReports();
         this.executor = executor;
     }
 
@@ -64,18 +67,24 @@ final class LinearizableReader {
     /** Returns one result for each segment. */
     CompletableFuture<List<LeaderResult>> read(LookupQuery query, Set<Integer> segments) {
         return afterConfirmation(
-                segments, query.isPositionOnly(), led -> readSegments(new Request(query, segments), led));
+                segments,
+                TermReport.getDefaultInstance(),
+                query.isPositionOnly(),
+                led -> readSegments(new Request(query, segments), led));
     }
 
     /**
      * Runs several reads after one leadership confirmation, and returns their results in order. A read that throws
      * yields an empty list and does not affect the others.
+     *
+     * @param senderTerms the terms of the node that asks, which it read after all these reads had begun
      */
-    CompletableFuture<List<List<LeaderResult>>> readAll(List<Request> all) {
+    CompletableFuture<List<List<LeaderResult>>> readAll(List<Request> all, TermReport senderTerms) {
         Set<Integer> segments = new TreeSet<>();
         all.forEach(request -> segments.addAll(request.segments));
         return afterConfirmation(
                 segments,
+                senderTerms,
                 all.stream().allMatch(request -> request.query.isPositionOnly()),
                 led -> all.stream()
                         .map(request -> readSegmentsOrEmpty(request, led))
@@ -95,16 +104,19 @@ final class LinearizableReader {
      * @param read receives the segments whose leadership was confirmed
      */
     private <T> CompletableFuture<T> afterConfirmation(
-            Set<Integer> segments, boolean isBarrier, Function<Set<Integer>, T> read) {
+            Set<Integer> segments, TermReport senderTerms, boolean isBarrier, Function<Set<Integer>, T> read) {
         Map<Integer, CompletableFuture<Boolean>> confirmations = new HashMap<>();
-        segments.forEach(segment -> confirmations.put(segment, confirmLeadership(segment)));
+        segments.forEach(segment -> confirmations.put(segment, confirmLeadership(segment, senderTerms)));
         return CompletableFuture.allOf(confirmations.values().toArray(CompletableFuture[]::new))
                 .thenApplyAsync(
                         done -> read.apply(confirmedSegments(confirmations)),
                         isBarrier ? executor::executeShared : executor);
     }
 
-    private CompletableFuture<Boolean> confirmLeadership(int segment) {
+    private CompletableFuture<Boolean> confirmLeadership(int segment, TermReport senderTerms) {
+        if (termReports.confirmsLeadership(segment, senderTerms)) {
+            return CompletableFuture.completedFuture(true);
+        }
         return raftGroups.group(segment).leaderReady()
                 ? leadershipCheck.confirm(segment)
                 : CompletableFuture.completedFuture(false);

@@ -52,13 +52,13 @@ public final class ReadCoordinator implements ConsistencyWaiter {
         StoreReader reader = new StoreReader(sources.store(), sources.directory());
         this.replicas = new LocalReplicas(
                 new UnusedSegmentView(cluster, sources.directory()), sources.raftGroups(), sources.integrity(), reader);
-        LinearizableReader localLeader =
-                new LinearizableReader(reader, sources.raftGroups(), sources.leadershipCheck(), executor);
+        LinearizableReader localLeader = new LinearizableReader(sources, executor);
         LeaderReads leaders = new LeaderReads(
                 sources.peers(),
                 sources.raftGroups(),
                 localLeader,
-                () -> cluster.plan().clusterId(),
+                new LeaderReadBatcher(
+                        sources.peers(), () -> cluster.plan().clusterId(), sources.termReports()::report, executor),
                 sources.outageTimeoutNanos(),
                 executor);
         this.barrier = new ReadBarrier(cluster, sources.directory(), sources.waiters(), replicas, leaders, executor);

@@ -3,6 +3,7 @@ package io.nexus.server.service.read;
 import io.nexus.cluster.membership.ClusterView;
 import io.nexus.cluster.membership.LeadershipCheck;
 import io.nexus.cluster.membership.ReplicaIntegrity;
+import io.nexus.cluster.membership.heartbeat.TermReports;
 import io.nexus.cluster.peer.Peers;
 import io.nexus.cluster.raft.RaftGroupView;
 import io.nexus.server.service.directory.PoolDirectory;
@@ -22,6 +23,7 @@ public record ReadSources(
         ClusterView cluster,
         RaftGroupView raftGroups,
         LeadershipCheck leadershipCheck,
+        TermReports termReports,
         Peers peers,
         ReplicaIntegrity integrity,
         IntToLongFunction outageTimeoutNanos) {}

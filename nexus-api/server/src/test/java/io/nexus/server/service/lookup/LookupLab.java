@@ -6,6 +6,8 @@ import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.nexus.cluster.membership.ClusterView;
+import io.nexus.cluster.membership.heartbeat.TermReports;
+import io.nexus.cluster.membership.identity.DiskMarks;
 import io.nexus.cluster.metrics.RecentClaimDecisions;
 import io.nexus.cluster.peer.Peers;
 import io.nexus.cluster.raft.RaftGroupView;
@@ -23,6 +25,7 @@ import io.nexus.statemachine.storage.InMemoryNodeStore;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +48,8 @@ public final class LookupLab {
     public final Map<Integer, String> owners = new ConcurrentHashMap<>();
     public final Set<String> cannotProve = ConcurrentHashMap.newKeySet();
     public volatile long stalenessMillis = 5;
+    /** The Raft configuration of every segment. While it is empty, a leader never counts the node that asks it. */
+    volatile List<String> voters = List.of();
 
     /** The staleness of the segments for which it differs from {@link #stalenessMillis}. */
     final Map<Integer, Long> stalenessBySegment = new ConcurrentHashMap<>();
@@ -80,6 +85,7 @@ public final class LookupLab {
         private final List<ManagedChannel> channels = new ArrayList<>();
         public final Set<Integer> suspect = ConcurrentHashMap.newKeySet();
         volatile int asked;
+        volatile long term = 1;
         /** Happens while this node proves that it is the owner. */
         volatile Runnable meanwhile = () -> {};
 
@@ -87,21 +93,21 @@ public final class LookupLab {
 
         Node(String id) {
             this.id = id;
-            lookups = new LocalLookups(
-                    new ReadSources(
-                            store,
-                            directory,
-                            waiters,
-                            this,
-                            this,
-                            this::confirm,
-                            this,
-                            segment -> !suspect.contains(segment),
-                            segment -> inLongOutage.contains(segment) ? 0 : Long.MAX_VALUE),
-                    threads,
-                    new RecentClaimDecisions());
-            LeaderReadEndpoint endpoint =
-                    new LeaderReadEndpoint(store, directory, this, this::confirm, () -> CLUSTER, threads);
+            // Nothing writes this file, because the nodes of this lab never advance their marks.
+            DiskMarks marks = DiskMarks.open(Path.of("target", "no-marks"), id);
+            ReadSources sources = new ReadSources(
+                    store,
+                    directory,
+                    waiters,
+                    this,
+                    this,
+                    this::confirm,
+                    new TermReports(id, this, marks),
+                    this,
+                    segment -> !suspect.contains(segment),
+                    segment -> inLongOutage.contains(segment) ? 0 : Long.MAX_VALUE);
+            lookups = new LocalLookups(sources, threads, new RecentClaimDecisions());
+            LeaderReadEndpoint endpoint = new LeaderReadEndpoint(sources, () -> {}, threads);
             try {
                 server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                         .addService(endpoint)
@@ -133,7 +139,7 @@ public final class LookupLab {
             boolean leads = id.equals(owners.get(segment));
             boolean hosted = leads || id.equals("b");
             @Nullable String leader = owners.get(segment);
-            return new GroupState(segment, hosted, leads, 1, leader, List.of(), Condition.LIVE);
+            return new GroupState(segment, hosted, leads, term, leader, voters, Condition.LIVE);
         }
 
         @Override

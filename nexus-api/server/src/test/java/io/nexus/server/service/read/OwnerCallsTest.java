@@ -15,6 +15,7 @@ import io.nexus.cluster.peer.v1.OwnerLookupsRequest;
 import io.nexus.cluster.peer.v1.OwnerQuestion;
 import io.nexus.cluster.peer.v1.OwnerReadServiceGrpc;
 import io.nexus.cluster.peer.v1.OwnerReply;
+import io.nexus.cluster.peer.v1.TermReport;
 import io.nexus.server.service.read.LeaderReadBatcher.Result;
 import io.nexus.statemachine.model.NodeEntry;
 import java.io.IOException;
@@ -22,11 +23,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,8 +39,14 @@ class OwnerCallsTest {
     private static final long PATIENCE = TimeUnit.SECONDS.toNanos(20);
 
     private final BlockingQueue<Arrived> arrived = new LinkedBlockingQueue<>();
-    private final LeaderReadBatcher calls =
-            new LeaderReadBatcher(new OneNode(), () -> "cluster", ForkJoinPool.commonPool());
+    private final AtomicLong term = new AtomicLong(1);
+    private final LeaderReadBatcher calls = new LeaderReadBatcher(
+            new OneNode(),
+            () -> "cluster",
+            segments -> TermReport.newBuilder()
+                    .putTerms(segments.get(0), term.get())
+                    .build(),
+            ForkJoinPool.commonPool());
     private Server server;
     private ManagedChannel channel;
 
@@ -124,8 +133,12 @@ class OwnerCallsTest {
         List<Arrived> first = List.of(next(), next(), next(), next());
         assertThat(first).allMatch(call -> call.request.getQuestionsCount() == 1);
         assertThat(arrived).isEmpty();
+        term.set(2);
         first.get(2).answer();
         Arrived rest = next();
+        assertThat(rest.request.getSenderTerms().getTermsMap())
+                .as("the term when the call starts")
+                .isEqualTo(Map.of(1, 2L));
         assertThat(rest.request.getQuestionsCount()).isEqualTo(47);
         rest.answer();
         List.of(first.get(0), first.get(1), first.get(3)).forEach(Arrived::answer);
