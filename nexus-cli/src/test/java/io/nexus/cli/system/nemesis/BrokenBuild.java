@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param source below the module's sources
  * @param right the text as it is, which must be there once; so a mistake cannot get lost when the source changes
  * @param wrong the text instead
- * @param companion a change to a second class that the mistake needs
+ * @param companion a change to another class that the mistake needs
  */
 record BrokenBuild(
         String name,
@@ -48,9 +48,56 @@ record BrokenBuild(
             "answers as owner without proof",
             "nexus-api/server",
             "io/nexus/server/service/read/LinearizableReader.java",
-            "confirmLeadership(segment)",
+            "confirmLeadership(segment, senderTerms)",
             "CompletableFuture.completedFuture(true)",
             ASKS_ITSELF);
+
+    /**
+     * A leader that keeps its role until it sees a later term, as in the Raft paper. This change alone is safe, and it
+     * prolongs the moment in which a deposed leader still answers.
+     */
+    static final BrokenBuild KEEPS_LEADING = new BrokenBuild(
+            "leads until it sees a later term",
+            "nexus-api/cluster",
+            "io/nexus/cluster/raft/HostedGroup.java",
+            "public GroupState state() {",
+            """
+            private volatile GroupState led;
+
+            public GroupState state() {
+                GroupState now = actualState();
+                GroupState last = led;
+                if (now.leaderReady() && isLeaderReady() && persistedTerm() == now.term()) {
+                    led = now;
+                }
+                return !now.leaderReady() && last != null && last.term() == now.term() ? last : now;
+            }
+
+            private GroupState actualState() {
+            """,
+            null);
+
+    /** This change is safe too, because a node that does not lead refers to the leader. It gets a deposed leader asked. */
+    static final BrokenBuild ASKS_ANY_NODE = new BrokenBuild(
+            "asks any other node first",
+            "nexus-api/server",
+            "io/nexus/server/service/read/LeaderReads.java",
+            "leader = raftGroups.leader(segment);",
+            """
+            leader = attempt > 1 || peers.others().isEmpty()
+                    ? raftGroups.leader(segment)
+                    : peers.others().get(new java.util.Random().nextInt(peers.others().size())).nodeId();
+            """,
+            KEEPS_LEADING);
+
+    /** A leader that counts the voter that asks it for a read, even if that voter has a later term. */
+    static final BrokenBuild IGNORES_TERM = new BrokenBuild(
+            "counts the asking voter without comparing terms",
+            "nexus-api/cluster",
+            "io/nexus/cluster/membership/heartbeat/TermReports.java",
+            "report.getTermsOrThrow(segment) != state.term()",
+            "false",
+            ASKS_ANY_NODE);
 
     /** An allocator that does not know a release again that was proposed twice, by its command's id. */
     static final BrokenBuild FORGETS_REPEATS = new BrokenBuild(
@@ -79,9 +126,6 @@ record BrokenBuild(
         Path copy = Files.createDirectories(dir).resolve("nexus");
         copy(built, copy);
         install(project, dir, copy);
-        if (companion != null) {
-            companion.install(project, dir.resolve("companion"), copy);
-        }
         return copy.resolve("bin/nexus");
     }
 
@@ -91,6 +135,9 @@ record BrokenBuild(
         Files.createDirectories(changed.getParent());
         compile(Files.writeString(changed, changed(project)), copy.resolve("lib"), classes);
         replace(jar(copy.resolve("lib")), classes);
+        if (companion != null) {
+            companion.install(project, dir.resolve("companion"), copy);
+        }
     }
 
     /** The source with the mistake. */

@@ -18,7 +18,13 @@ class BrokenBuildTest {
 
     static BrokenBuild[] builds() {
         return new BrokenBuild[] {
-            BrokenBuild.STALE_OWNER, BrokenBuild.ASKS_ITSELF, BrokenBuild.FORGETS_REPEATS, BrokenBuild.IGNORES_CLAIMS
+            BrokenBuild.STALE_OWNER,
+            BrokenBuild.ASKS_ITSELF,
+            BrokenBuild.FORGETS_REPEATS,
+            BrokenBuild.IGNORES_CLAIMS,
+            BrokenBuild.IGNORES_TERM,
+            BrokenBuild.ASKS_ANY_NODE,
+            BrokenBuild.KEEPS_LEADING
         };
     }
 }

@@ -28,30 +28,45 @@ class BrokenBuildsSystemTest {
     void ownerThatProvesNothing_isCaught() throws Exception {
         assertCaught(
                 BrokenBuild.STALE_OWNER,
-                "partition: one alone",
+                fault("partition: one alone"),
                 "'not found' was said of a holder|did not see the latest write",
                 "not linearizable");
     }
 
     @Test
+    void voterOfALaterTermThatIsCounted_isCaught() throws Exception {
+        assertCaught(
+                BrokenBuild.IGNORES_TERM,
+                NetworkFaults.raftPortOfLeader(),
+                "'not found' was said of a holder|did not see the latest write");
+    }
+
+    @Test
     void repeatsThatAreNotRecognised_areCaught() throws Exception {
-        assertCaught(BrokenBuild.FORGETS_REPEATS, "kill -9", "an allocation was lost, its release found nothing");
+        assertCaught(
+                BrokenBuild.FORGETS_REPEATS, fault("kill -9"), "an allocation was lost, its release found nothing");
     }
 
     @Test
     void claimedAddressThatGoesToANewcomer_isCaught() throws Exception {
-        assertCaught(BrokenBuild.IGNORES_CLAIMS, "kill -9", "syncing BNGs: .* " + GatewayChecker.DUPLICATE);
+        assertCaught(BrokenBuild.IGNORES_CLAIMS, fault("kill -9"), "syncing BNGs: .* " + GatewayChecker.DUPLICATE);
     }
 
     @Test
     void syncThatIsLeftOut_isCaught() throws Exception {
-        assertCaught(null, "power cut of all", "lost|latest write|not found");
+        assertCaught(null, fault("power cut of all"), "lost|latest write|not found");
+    }
+
+    private static Fault fault(String name) {
+        return NemesisSystemTest.all().stream()
+                .filter(fault -> fault.name().equals(name))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Repeats the fault until each of the regular expressions occurs in a violation. */
     private static void assertCaught(
-            @org.jspecify.annotations.Nullable BrokenBuild broken, String faultName, String... expected)
-            throws Exception {
+            @org.jspecify.annotations.Nullable BrokenBuild broken, Fault fault, String... expected) throws Exception {
         Settings settings = Settings.ofProperties();
         Path dir = Files.createTempDirectory("nexus-broken");
         if (broken != null) {
@@ -64,12 +79,9 @@ class BrokenBuildsSystemTest {
             if (broken == null) {
                 nemesis.lab().nodes().forEach(LabNode::leaveSyncsOut);
             }
-            List<Fault> chosen = NemesisSystemTest.all().stream()
-                    .filter(fault -> fault.name().equals(faultName))
-                    .toList();
             try {
                 for (int i = 0; i < STEPS_MAX && !showAll(nemesis.violationsSoFar(), expected); i++) {
-                    nemesis.step(chosen);
+                    nemesis.step(List.of(fault));
                 }
                 nemesis.finish();
             } catch (AssertionError | RuntimeException e) {

@@ -52,6 +52,24 @@ final class NetworkFaults {
                         .with(Fault.Trait.DEGRADES_ALL_LINKS));
     }
 
+    /** The others elect a new leader, but can still send reads to the old one, which does not learn of the new term. */
+    static Fault raftPortOfLeader() {
+        return new Fault(
+                        "partition: the Raft port of a leader",
+                        Layer.NETWORK,
+                        Reach.ONE,
+                        Set.of(),
+                        3,
+                        HOLD,
+                        RESUME_ONE_WAY,
+                        (scene, victim) -> scene.others(victim).forEach(other -> {
+                            scene.lab().dropPackets(victim, other, Port.RAFT);
+                            scene.lab().dropPackets(other, victim, Port.RAFT);
+                        }),
+                        (scene, victim) -> scene.lab().healNetwork())
+                .with(Fault.Trait.HITS_LEADER);
+    }
+
     static Shape lossy(int nodes) {
         return Shape.all(nodes, new Link(20, 200, 20));
     }
