@@ -2,12 +2,12 @@ package io.nexus.statemachine.storage;
 
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.Cache;
-import org.rocksdb.LRUCache;
+import org.rocksdb.HyperClockCache;
 
 /**
  * Configures RocksDB's table files. The block cache holds only rows. Index and filter blocks (three bytes per
- * allocation) stay in memory while their file is open: every read needs them, cache lookups for them would take a
- * quarter of its time, and the filter for a million rows exceeds a cache shard.
+ * allocation) stay in memory while their file is open: every read needs them, and cache lookups for them would take a
+ * quarter of its time.
  */
 final class BlockTables {
     /** A cache miss decompresses one block. With 16 KiB it takes three times as long, and the files are barely smaller. */
@@ -16,13 +16,17 @@ final class BlockTables {
     /** The format that the releases write. A newer library's default could prevent a rollback. */
     private static final int FORMAT_VERSION = 7;
 
-    private static final int CACHE_SHARD_BITS = 4;
+    private static final int AUTOMATIC_ENTRY_SIZE = 0;
+    private static final int AUTOMATIC_SHARD_BITS = -1;
 
     private BlockTables() {}
 
-    /** Creates a block cache. The caller must close it after closing the database. */
+    /**
+     * Creates a block cache. A hit in a clock cache takes no lock and moves no list entry, as one in an LRU cache does.
+     * The caller must close it after closing the database.
+     */
     static Cache cache(long bytes) {
-        return new LRUCache(bytes, CACHE_SHARD_BITS);
+        return new HyperClockCache(bytes, AUTOMATIC_ENTRY_SIZE, AUTOMATIC_SHARD_BITS, false);
     }
 
     static BlockBasedTableConfig config(Cache cache) {

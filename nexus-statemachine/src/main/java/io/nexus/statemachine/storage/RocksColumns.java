@@ -257,7 +257,9 @@ final class RocksColumns {
                 BlockTables.config(cache).setFilterPolicy(bloom).setWholeKeyFiltering(false);
         return List.of(
                 column(RocksDB.DEFAULT_COLUMN_FAMILY, options).build(BlockTables.config(cache)),
-                column(ROWS.getBytes(StandardCharsets.UTF_8), options).build(byKey),
+                column(ROWS.getBytes(StandardCharsets.UTF_8), options)
+                        .filteredByKey()
+                        .build(byKey),
                 column(SUBSCRIBERS.getBytes(StandardCharsets.UTF_8), options)
                         .prefixed()
                         .build(byPrefix),
@@ -285,6 +287,12 @@ final class RocksColumns {
 
     private record Column(
             @SuppressWarnings("ArrayRecordComponent") byte[] name, ColumnFamilyOptions options) {
+        /** Most rows are not in a memtable, and the filter saves the search of its skip list for them. */
+        Column filteredByKey() {
+            options.setMemtableWholeKeyFiltering(true).setMemtablePrefixBloomSizeRatio(MEMTABLE_BLOOM_RATIO);
+            return this;
+        }
+
         Column prefixed() {
             // Hashes barely compress, so only the oldest files are worth the attempt.
             options.setCompressionType(CompressionType.NO_COMPRESSION)
