@@ -210,7 +210,8 @@
             <argLine>-Xmx${surefire.heap} -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djava.net.preferIPv4Stack=true ${test.jvm}</argLine>
             <redirectTestOutputToFile>${test.outputToFile}</redirectTestOutputToFile>
             <!-- A developer's own profile and API key must not reach the tests, nor their import receipts the home directory. -->
-            <environmentVariables><NEXUS_PROFILE>/dev/null</NEXUS_PROFILE><NEXUS_API_KEY/><XDG_STATE_HOME>${project.build.directory}/state</XDG_STATE_HOME></environmentVariables>
+            <!-- JAVA_HOME makes the launcher use the JDK of the tests. -->
+            <environmentVariables><JAVA_HOME>${java.home}</JAVA_HOME><NEXUS_PROFILE>/dev/null</NEXUS_PROFILE><NEXUS_API_KEY/><XDG_STATE_HOME>${project.build.directory}/state</XDG_STATE_HOME></environmentVariables>
             <excludesFile>${skipped.tests}</excludesFile>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>

@@ -5,6 +5,7 @@
 logs=$PWD/.nexus/ci/$(basename "$0")
 mkdir -p "$logs"
 started_stages=()
+source scripts/pin-java.sh
 PATH=$PATH:$PWD/.nexus/tools/bin
 # On two cores, the C2 compiler costs Maven more time than it gains.
 export MAVEN_OPTS="${MAVEN_OPTS:--XX:TieredStopAtLevel=1 -XX:+UseParallelGC -Xms1g}"

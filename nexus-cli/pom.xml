@@ -322,7 +322,8 @@
               <!-- The default is the main jar, which lacks the classes of the bench jar. -->
               <classesDirectory>${project.build.outputDirectory}</classesDirectory>
               <!-- A developer's own profile and API key must not reach the tests, nor their import receipts the home directory. -->
-              <environmentVariables><NEXUS_PROFILE>/dev/null</NEXUS_PROFILE><NEXUS_API_KEY/><XDG_STATE_HOME>${project.build.directory}/state</XDG_STATE_HOME></environmentVariables>
+              <!-- JAVA_HOME makes the launcher use the JDK of the tests. -->
+              <environmentVariables><JAVA_HOME>${java.home}</JAVA_HOME><NEXUS_PROFILE>/dev/null</NEXUS_PROFILE><NEXUS_API_KEY/><XDG_STATE_HOME>${project.build.directory}/state</XDG_STATE_HOME></environmentVariables>
               <argLine>-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 ${test.jvm}</argLine>
               <forkCount>${system.forks}</forkCount>
               <summaryFile>${system.summary}</summaryFile>

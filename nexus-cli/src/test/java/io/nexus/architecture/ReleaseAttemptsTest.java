@@ -39,6 +39,9 @@ final class ReleaseAttemptsTest {
         for (String file : List.of("stages.sh", "long-runs.sh", "attempts.sh", "stage-inputs.txt")) {
             Files.copy(CI.resolve(file), ci.resolve(file));
         }
+        Files.copy(
+                CI.resolveSibling("scripts/pin-java.sh"),
+                Files.createDirectory(clone.resolve("scripts")).resolve("pin-java.sh"));
         String script = Files.readString(CI.resolve("release"));
         String start = "case ${1:-} in\n";
         assertThat(script).containsOnlyOnce(start);

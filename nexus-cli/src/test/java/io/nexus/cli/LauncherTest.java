@@ -19,8 +19,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Checks the JVM options that scripts/nexus chooses. A copy of the script reads a fake /proc, and runs a {@code java}
- * that prints its arguments. Every path contains a space.
+ * Checks the JVM options that scripts/nexus chooses. A copy of the script reads a fake /proc and /usr/lib/jvm, and runs a
+ * {@code java} that prints its arguments. Every path contains a space.
  */
 final class LauncherTest {
     private static final String SERIAL = "-XX:+UseSerialGC";
@@ -35,7 +35,8 @@ final class LauncherTest {
         home = dir.toRealPath().resolve("my nexus");
         Files.createDirectories(home.resolve("lib"));
         String script = Files.readString(Path.of("..", "scripts", "nexus"));
-        write("bin/nexus", script.replace(" /proc/", " '" + home + "'/proc/"));
+        write("bin/nexus", script.replaceAll(" (/proc/|/usr/lib/jvm/)", " '" + home + "'$1"));
+        environment.put("JAVA_HOME", home.toString());
         executable("bin/java", "printf '%s\\n' \"$@\"");
         machine(65_536, 16);
     }
@@ -158,6 +159,27 @@ final class LauncherTest {
     }
 
     @Test
+    void anInstalledJava25IsPreferred_unlessJavaHomeIsSetOrThePathHasANewerOne() throws IOException {
+        executable("bin/java", "echo default");
+        environment.remove("JAVA_HOME");
+        installJava("a", "21.0.5");
+        write("usr/lib/jvm/b removed/release", "JAVA_VERSION=\"25.0.1\"\n");
+        assertThat(run("serve")).containsExactly("default");
+
+        installJava("c", "25.0.3");
+        installJava("d", "26");
+        Path archive = write("lib/classes-25.0.3.jsa", "");
+        assertThat(run("serve")).startsWith("25.0.3").contains("-XX:AOTCache=" + archive, home + "/lib/*");
+
+        environment.put("JAVA_HOME", home.toString());
+        assertThat(run("serve")).containsExactly("default");
+
+        environment.remove("JAVA_HOME");
+        write("release", "JAVA_VERSION=\"26\"\n");
+        assertThat(run("serve")).containsExactly("default");
+    }
+
+    @Test
     void java25LoadsNoMachineCodeFromTheArchive() throws IOException {
         String option = "-XX:-AOTAdapterCaching";
         assertThat(run("serve")).doesNotContain(option);
@@ -175,6 +197,11 @@ final class LauncherTest {
                 .filteredOn(option -> option.matches("-Xm.*|-XX:.*(GC|NewSize|MemorySize).*"))
                 .containsExactly("-Xmx3g");
         assertThat(run("status")).contains("-Xmx256m").doesNotContain("-Xmx3g");
+    }
+
+    private void installJava(String name, String version) throws IOException {
+        write("usr/lib/jvm/" + name + "/release", "JAVA_VERSION=\"" + version + "\"\n");
+        executable("usr/lib/jvm/" + name + "/bin/java", "printf '%s\\n' " + version + " \"$@\"");
     }
 
     private void machine(int memoryMib, int cores) throws IOException {
@@ -206,7 +233,6 @@ final class LauncherTest {
                 new ProcessBuilder(command).directory(home.toFile()).redirectErrorStream(true);
         builder.environment().clear();
         builder.environment().putAll(environment);
-        builder.environment().put("JAVA_HOME", home.toString());
         builder.environment().put("PATH", home.resolve("bin") + ":" + System.getenv("PATH"));
         return new String(builder.start().getInputStream().readAllBytes(), UTF_8)
                 .lines()
