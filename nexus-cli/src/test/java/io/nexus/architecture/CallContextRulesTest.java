@@ -15,6 +15,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import io.nexus.cluster.raft.CommandRouter;
 import io.nexus.server.access.AccessControl;
 import io.nexus.server.radius.session.SessionRecordCloser;
+import io.nexus.server.radius.session.WatchedSessionRecords;
 import io.nexus.server.service.CommandIds;
 import io.nexus.server.service.access.CallContext;
 import io.nexus.server.service.access.CallContextFactory;
@@ -46,7 +47,8 @@ class CallContextRulesTest {
             AccessControl.class,
             LostWriteAlarm.class,
             ShrinkMonitor.class,
-            SessionRecordCloser.class);
+            SessionRecordCloser.class,
+            WatchedSessionRecords.class);
 
     @ArchTest
     static final ArchRule servicesHoldNothingUnrestricted =

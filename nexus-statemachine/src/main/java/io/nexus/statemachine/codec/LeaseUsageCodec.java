@@ -9,6 +9,7 @@ import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.LeaseUsage.Binding;
 import io.nexus.statemachine.model.SentNames;
 import io.nexus.statemachine.model.SessionTiming;
+import io.nexus.statemachine.model.TrafficCounters;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,11 +24,13 @@ import org.jspecify.annotations.Nullable;
  * binding  | line | leases: vint | has IPv4: bool | shortest lease: vint | gateway hash: u32 |
  * line     | mask of known components: vint | each known component: u64 |
  * session  | flags: u8 | [bng] | id | related | [login: u64] | [attempt: u64] | links | seen at | expires - seen | [timing] |
- *          flags: bits 0-2 state, bit 3 has a rollback wait, bit 4 same BNG as the previous session, bit 5 has login, bit 6 has attempt, bit 7 has timing
+ *          flags: bits 0-2 state, bit 3 has level-6 fields, bit 4 same BNG as the previous session, bit 5 has login, bit 6 has attempt, bit 7 has timing
  * timing   | flags: u8 | login at | clock offset: svint | seen at - measured at: svint | interval | [spanned bits] | [line] | [path] | [names] |
- *          | [rollback line] | [rollback wait] |
+ *          | [rollback line] | [level-6 fields] |
  *          flags: bit 0 names the address, bit 1 has updated, bit 2 has a twin, bit 3 has spanned bits, bit 4 is displaced,
  *          bit 5 has a path, bit 6 has names, bit 7 has a rollback line
+ * level 6  | flags: u8 | [rollback wait] | [counted at | input octets | output octets] |
+ *          flags: bit 0 has a rollback wait, bit 1 has counters
  * names    | session id: bytes | user name: bytes |
  * bng      | name | IPv4 | IPv6 | source |
  * </pre>
@@ -39,7 +42,7 @@ public final class LeaseUsageCodec {
     private static final LeaseUsage.ImportState[] IMPORT_STATES = LeaseUsage.ImportState.values();
     private static final int USAGE_FLAGS_MAX = (IMPORT_STATES.length << IMPORT_STATE_SHIFT) - 1;
     private static final int STATE_MASK = 0x07;
-    private static final int HAS_ROLLBACK_WAIT = 0x08;
+    private static final int HAS_LEVEL_6 = 0x08;
     private static final int SAME_BNG = 0x10;
     private static final int HAS_LOGIN = 0x20;
     private static final int HAS_ATTEMPT = 0x40;
@@ -52,6 +55,9 @@ public final class LeaseUsageCodec {
     private static final int HAS_PATH = 0x20;
     private static final int HAS_NAMES = 0x40;
     private static final int HAS_ROLLBACK_LINE = 0x80;
+    private static final int HAS_WAIT = 0x01;
+    private static final int HAS_COUNTERS = 0x02;
+
     private static final int LINE_COMPONENTS = 9;
     private static final State[] STATES = State.values();
 
@@ -116,7 +122,7 @@ public final class LeaseUsageCodec {
         SessionTiming timing = session.timing();
         boolean hasTiming = !timing.equals(SessionTiming.NONE);
         writer.u8(session.state().ordinal()
-                | (timing.rollbackWaitMillis() != 0 ? HAS_ROLLBACK_WAIT : 0)
+                | (timing.needsLevel6() ? HAS_LEVEL_6 : 0)
                 | (isSameBng ? SAME_BNG : 0)
                 | (session.login() != 0 ? HAS_LOGIN : 0)
                 | (session.attempt() != 0 ? HAS_ATTEMPT : 0)
@@ -164,33 +170,67 @@ public final class LeaseUsageCodec {
             if (rollbackLine != null) {
                 writeLine(writer, rollbackLine);
             }
+            if (timing.needsLevel6()) {
+                writer.u8((timing.rollbackWaitMillis() != 0 ? HAS_WAIT : 0)
+                        | (timing.counters().isNone() ? 0 : HAS_COUNTERS));
+            }
             if (timing.rollbackWaitMillis() != 0) {
                 writer.vint(timing.rollbackWaitMillis());
+            }
+            if (!timing.counters().isNone()) {
+                writeCounters(writer, timing.counters());
             }
         }
     }
 
-    private static SessionTiming readTiming(ByteReader reader, long seenAtMillis, boolean hasRollbackWait) {
+    private static SessionTiming readTiming(ByteReader reader, long seenAtMillis, boolean hasLevel6) {
         int flags = reader.u8();
+        long loginAt = reader.vint();
+        long clockOffset = reader.svint();
+        long measuredAt = seenAtMillis - reader.svint();
+        long interval = reader.vint();
+        int spannedBits = (flags & HAS_SPAN) != 0 ? reader.vint(SessionTiming.SPANNED_BITS_MAX) : 0;
+        AccessLine displaced = (flags & IS_DISPLACED) != 0 ? readLine(reader) : null;
+        long path = (flags & HAS_PATH) != 0 ? reader.vint() : 0;
+        SentNames names = (flags & HAS_NAMES) != 0 ? readNames(reader) : SentNames.NONE;
+        AccessLine rollbackLine = (flags & HAS_ROLLBACK_LINE) != 0 ? readLine(reader) : null;
+        int level6 = hasLevel6 ? reader.vint(HAS_WAIT | HAS_COUNTERS) : 0;
+        long rollbackWait = (level6 & HAS_WAIT) != 0 ? reader.vint() : 0;
+        if (hasLevel6 && (level6 == 0 || ((level6 & HAS_WAIT) != 0 && rollbackWait == 0))) {
+            throw reader.malformed("A flag announces a field of a session, but it is empty");
+        }
         return new SessionTiming(
-                reader.vint(),
-                reader.svint(),
-                seenAtMillis - reader.svint(),
-                reader.vint(),
+                loginAt,
+                clockOffset,
+                measuredAt,
+                interval,
                 (flags & NAMES_ADDRESS) != 0,
                 (flags & HAS_UPDATED) != 0,
                 (flags & HAS_TWIN) != 0,
-                (flags & HAS_SPAN) != 0 ? reader.vint(SessionTiming.SPANNED_BITS_MAX) : 0,
-                (flags & IS_DISPLACED) != 0 ? readLine(reader) : null,
-                (flags & HAS_PATH) != 0 ? reader.vint() : 0,
-                (flags & HAS_NAMES) != 0 ? readNames(reader) : SentNames.NONE,
-                (flags & HAS_ROLLBACK_LINE) != 0 ? readLine(reader) : null,
-                hasRollbackWait ? reader.vint() : 0);
+                spannedBits,
+                displaced,
+                path,
+                names,
+                rollbackLine,
+                rollbackWait,
+                (level6 & HAS_COUNTERS) != 0 ? readCounters(reader) : TrafficCounters.NONE);
+    }
+
+    static void writeCounters(ByteWriter writer, TrafficCounters counters) {
+        writer.vint(counters.atSeconds()).vint(counters.inputOctets()).vint(counters.outputOctets());
+    }
+
+    static TrafficCounters readCounters(ByteReader reader) {
+        TrafficCounters counters = new TrafficCounters(reader.vint(), reader.vint(), reader.vint());
+        if (counters.isNone()) {
+            throw reader.malformed("A flag announces the counters of a session, but they have no time");
+        }
+        return counters;
     }
 
     private static AccountingSession readSession(ByteReader reader, @Nullable Bng previous) {
         int flags = reader.u8();
-        if ((flags & (HAS_ROLLBACK_WAIT | HAS_TIMING)) == HAS_ROLLBACK_WAIT) {
+        if ((flags & (HAS_LEVEL_6 | HAS_TIMING)) == HAS_LEVEL_6) {
             throw reader.malformed("Unknown accounting session flags " + flags);
         }
         Bng bng = (flags & SAME_BNG) != 0 ? previous : readBng(reader);
@@ -214,7 +254,7 @@ public final class LeaseUsageCodec {
                 seenAt,
                 seenAt + reader.vint(),
                 (flags & HAS_TIMING) != 0
-                        ? readTiming(reader, seenAt, (flags & HAS_ROLLBACK_WAIT) != 0)
+                        ? readTiming(reader, seenAt, (flags & HAS_LEVEL_6) != 0)
                         : SessionTiming.NONE);
     }
 

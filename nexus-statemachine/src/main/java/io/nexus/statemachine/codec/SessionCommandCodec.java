@@ -16,6 +16,7 @@ import io.nexus.statemachine.model.SentNames;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
 import io.nexus.statemachine.model.SessionRuleLevel;
+import io.nexus.statemachine.model.TrafficCounters;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -50,6 +51,7 @@ final class SessionCommandCodec {
     // The flags of a report's timing.
     private static final int IS_COPY = 0x01;
     private static final int HAS_NAMES = 0x02;
+    private static final int HAS_COUNTERS = 0x04;
 
     private static final Flag[] FLAGS = Flag.values();
 
@@ -76,9 +78,13 @@ final class SessionCommandCodec {
                 if (timing.featureLevel() >= FeatureLevel.LEVEL_3) {
                     writer.string(timing.path())
                             .u8((timing.isCopy() ? IS_COPY : 0)
-                                    | (timing.names().isEmpty() ? 0 : HAS_NAMES));
+                                    | (timing.names().isEmpty() ? 0 : HAS_NAMES)
+                                    | (timing.counters().isNone() ? 0 : HAS_COUNTERS));
                     if (!timing.names().isEmpty()) {
                         LeaseUsageCodec.writeNames(writer, timing.names());
+                    }
+                    if (!timing.counters().isNone()) {
+                        LeaseUsageCodec.writeCounters(writer, timing.counters());
                     }
                 }
             }
@@ -231,9 +237,11 @@ final class SessionCommandCodec {
             return timing;
         }
         String path = reader.string();
-        int flags = reader.vint(IS_COPY | HAS_NAMES);
+        int flags = reader.vint(IS_COPY | HAS_NAMES | HAS_COUNTERS);
         return timing.via(path, (flags & IS_COPY) != 0)
-                .withNames((flags & HAS_NAMES) != 0 ? LeaseUsageCodec.readNames(reader) : SentNames.NONE);
+                .withNames((flags & HAS_NAMES) != 0 ? LeaseUsageCodec.readNames(reader) : SentNames.NONE)
+                .withCounters(
+                        (flags & HAS_COUNTERS) != 0 ? LeaseUsageCodec.readCounters(reader) : TrafficCounters.NONE);
     }
 
     static boolean isLogin(int type) {

@@ -150,7 +150,7 @@ public record LeaseUsage(
 
     /** The lowest feature level at which a row may store this. */
     public int requiredFeatureLevel() {
-        if (sessions.stream().anyMatch(session -> session.timing().rollbackWaitMillis() != 0)) {
+        if (needsLevel6()) {
             return FeatureLevel.LEVEL_6;
         }
         if (claims.needLevel5()) {
@@ -210,5 +210,14 @@ public record LeaseUsage(
                                 .filter(other -> other.state() == State.STOPPED
                                         && other.related().equals(member.related()))
                                 .count();
+    }
+
+    public boolean needsLevel6() {
+        for (AccountingSession session : sessions) {
+            if (session.timing().needsLevel6()) {
+                return true;
+            }
+        }
+        return false;
     }
 }

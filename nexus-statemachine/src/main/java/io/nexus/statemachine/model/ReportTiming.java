@@ -12,6 +12,7 @@ import java.time.Duration;
  * @param path the name of the node or RADIUS server that received the packet; empty at feature level 2
  * @param isCopy an AAA server has copied the packet, so its source is not the BNG's; false at feature level 2
  * @param names empty at feature level 2
+ * @param counters need feature level 6, although they select no rule
  */
 public record ReportTiming(
         long ageMillis,
@@ -20,7 +21,8 @@ public record ReportTiming(
         int featureLevel,
         String path,
         boolean isCopy,
-        SentNames names) {
+        SentNames names,
+        TrafficCounters counters) {
     public static final int PATH_BYTES_MAX = 128;
 
     /** An Event-Timestamp that is older than this comes from a clock that is not set, as is usual after a boot. */
@@ -35,7 +37,7 @@ public record ReportTiming(
     }
 
     public ReportTiming(long ageMillis, long eventMillis, boolean isUpdate, int featureLevel) {
-        this(ageMillis, eventMillis, isUpdate, featureLevel, "", false, SentNames.NONE);
+        this(ageMillis, eventMillis, isUpdate, featureLevel, "", false, SentNames.NONE, TrafficCounters.NONE);
     }
 
     public ReportTiming {
@@ -70,13 +72,20 @@ public record ReportTiming(
     public ReportTiming via(String name, boolean isCopied) {
         return featureLevel < FeatureLevel.LEVEL_3
                 ? this
-                : new ReportTiming(ageMillis, eventMillis, isUpdate, featureLevel, name, isCopied, names);
+                : new ReportTiming(ageMillis, eventMillis, isUpdate, featureLevel, name, isCopied, names, counters);
     }
 
     /** Returns the timing with the packet's own spelling of its names, if its feature level stores that. */
     public ReportTiming withNames(SentNames sent) {
         return featureLevel < FeatureLevel.LEVEL_3
                 ? this
-                : new ReportTiming(ageMillis, eventMillis, isUpdate, featureLevel, path, isCopy, sent);
+                : new ReportTiming(ageMillis, eventMillis, isUpdate, featureLevel, path, isCopy, sent, counters);
+    }
+
+    /** Returns the timing with the packet's counters, if its feature level can encode them. */
+    public ReportTiming withCounters(TrafficCounters next) {
+        return featureLevel < FeatureLevel.LEVEL_3
+                ? this
+                : new ReportTiming(ageMillis, eventMillis, isUpdate, featureLevel, path, isCopy, names, next);
     }
 }

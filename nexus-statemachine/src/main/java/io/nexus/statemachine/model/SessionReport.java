@@ -67,7 +67,7 @@ public record SessionReport(
 
     public int requiredFeatureLevel() {
         if (timing != null) {
-            return timing.featureLevel();
+            return timing.counters().isNone() ? timing.featureLevel() : FeatureLevel.LEVEL_6;
         }
         return is(Flag.HAS_TAGGED_LEASE) ? FeatureLevel.LEVEL_2 : line.requiredFeatureLevel();
     }

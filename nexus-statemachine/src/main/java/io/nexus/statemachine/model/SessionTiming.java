@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param rollbackLine the line to which the rollback of this pending login binds the lease, or null; needs feature level 3
  * @param rollbackWaitMillis how long the rollback of this pending login withholds the address, which was withheld before the login;
  *     needs feature level 6
+ * @param counters those of the latest report; needs feature level 6
  */
 public record SessionTiming(
         long loginAtMillis,
@@ -36,15 +37,16 @@ public record SessionTiming(
         long path,
         SentNames names,
         @Nullable AccessLine rollbackLine,
-        long rollbackWaitMillis) {
+        long rollbackWaitMillis,
+        TrafficCounters counters) {
     /** No Interim-Update has come on time yet, so the session's silence shows nothing. */
     public static final long UNMEASURED = 0;
     /** The line has started a new session since this one's last report, so reports on any path count against it. */
     public static final long SUPERSEDED = 1;
 
     public static final int SPANNED_BITS_MAX = 32;
-    public static final SessionTiming NONE =
-            new SessionTiming(0, 0, 0, 0, false, false, false, 0, null, UNMEASURED, SentNames.NONE, null, 0);
+    public static final SessionTiming NONE = new SessionTiming(
+            0, 0, 0, 0, false, false, false, 0, null, UNMEASURED, SentNames.NONE, null, 0, TrafficCounters.NONE);
 
     public SessionTiming {
         if (loginAtMillis < 0 || measuredAtMillis < 0 || intervalMillis < 0) {
@@ -55,7 +57,20 @@ public record SessionTiming(
     /** Returns the timing of a pending login. */
     public static SessionTiming ofLogin(@Nullable AccessLine rollbackLine, long rollbackWaitMillis) {
         return new SessionTiming(
-                0, 0, 0, 0, false, false, false, 0, null, UNMEASURED, SentNames.NONE, rollbackLine, rollbackWaitMillis);
+                0,
+                0,
+                0,
+                0,
+                false,
+                false,
+                false,
+                0,
+                null,
+                UNMEASURED,
+                SentNames.NONE,
+                rollbackLine,
+                rollbackWaitMillis,
+                TrafficCounters.NONE);
     }
 
     public SessionTiming withLoginAt(long millis) {
@@ -72,7 +87,8 @@ public record SessionTiming(
                 path,
                 names,
                 rollbackLine,
-                rollbackWaitMillis);
+                rollbackWaitMillis,
+                counters);
     }
 
     public SessionTiming withTwin() {
@@ -89,7 +105,8 @@ public record SessionTiming(
                 path,
                 names,
                 rollbackLine,
-                rollbackWaitMillis);
+                rollbackWaitMillis,
+                counters);
     }
 
     public SessionTiming spanning(int bits) {
@@ -106,7 +123,8 @@ public record SessionTiming(
                 path,
                 names,
                 rollbackLine,
-                rollbackWaitMillis);
+                rollbackWaitMillis,
+                counters);
     }
 
     public SessionTiming withDisplacedLine(@Nullable AccessLine line) {
@@ -123,7 +141,8 @@ public record SessionTiming(
                 path,
                 names,
                 rollbackLine,
-                rollbackWaitMillis);
+                rollbackWaitMillis,
+                counters);
     }
 
     public SessionTiming superseded() {
@@ -140,7 +159,8 @@ public record SessionTiming(
                 SUPERSEDED,
                 names,
                 rollbackLine,
-                rollbackWaitMillis);
+                rollbackWaitMillis,
+                counters);
     }
 
     public SessionTiming withNames(SentNames next) {
@@ -157,7 +177,12 @@ public record SessionTiming(
                 path,
                 next,
                 rollbackLine,
-                rollbackWaitMillis);
+                rollbackWaitMillis,
+                counters);
+    }
+
+    public boolean needsLevel6() {
+        return rollbackWaitMillis != 0 || !counters.isNone();
     }
 
     public boolean isMeasured() {

@@ -2,7 +2,7 @@ package io.nexus.statemachine.rows;
 
 /**
  * Who has chosen the address of a lease. After lost writes, a pool needs to know whether a client without a BNG allocates in it.
- * A row records this only if its other fields would mislead, which needs feature level 6.
+ * A row records this only if its other fields would mislead, which needs feature level 6. Stored by ordinal.
  */
 public enum AddressChoice {
     /** The other fields decide. */

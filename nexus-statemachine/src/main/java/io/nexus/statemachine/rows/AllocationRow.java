@@ -223,7 +223,7 @@ public record AllocationRow(
             LeaseUsageCodec.write(out, usage);
         }
         if (version == VERSION_WITH_CHOICE) {
-            out.bool(choice == AddressChoice.IMPORTED).bool(!claims().isNone());
+            out.u8(choice.ordinal()).bool(!claims().isNone());
         }
         if (!claims().isNone()) {
             ClaimsCodec.write(out, this);
@@ -233,7 +233,7 @@ public record AllocationRow(
 
     /** Returns the lowest format version that can represent this row. */
     private int version() {
-        if (choice != AddressChoice.UNRECORDED) {
+        if (choice != AddressChoice.UNRECORDED || usage.needsLevel6()) {
             return VERSION_WITH_CHOICE;
         }
         if (!claims().isNone()) {
@@ -295,7 +295,7 @@ public record AllocationRow(
                 usage,
                 version != VERSION_WITH_CHOICE
                         ? AddressChoice.UNRECORDED
-                        : in.bool() ? AddressChoice.IMPORTED : AddressChoice.PROVISIONED);
+                        : AddressChoice.values()[in.vint(AddressChoice.PROVISIONED.ordinal())]);
         boolean hasClaims = version == VERSION_CLAIMS || (version == VERSION_WITH_CHOICE && in.bool());
         row = hasClaims ? row.withClaims(ClaimsCodec.read(in, row)) : row;
         in.end();

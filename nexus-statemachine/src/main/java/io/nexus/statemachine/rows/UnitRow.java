@@ -38,7 +38,7 @@ public sealed interface UnitRow permits AllocationRow, FormerRow {
     /** An allocation with claims. Needs feature level 4. */
     int VERSION_CLAIMS = 9;
 
-    /** An allocation with an {@link AddressChoice}. Needs feature level 6. */
+    /** An allocation with an {@link AddressChoice}, or with a session that has fields of this level. Needs feature level 6. */
     int VERSION_WITH_CHOICE = 10;
 
     int TYPE_MASK = 0x03;

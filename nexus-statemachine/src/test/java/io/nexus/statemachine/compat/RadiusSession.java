@@ -19,6 +19,7 @@ import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SentNames;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
+import io.nexus.statemachine.model.TrafficCounters;
 import io.nexus.statemachine.storage.IndexRule;
 import java.util.List;
 import java.util.Set;
@@ -289,7 +290,11 @@ final class RadiusSession implements Cloneable {
     private ReportTiming timing(boolean isUpdate) {
         return new ReportTiming(delayMillis, eventMillis(), isUpdate, Math.min(featureLevel, HighestLevels.REPORT))
                 .via(path, isCopy)
-                .withNames(sentNames);
+                .withNames(sentNames)
+                .withCounters(
+                        isUpdate && featureLevel >= FeatureLevel.LEVEL_6
+                                ? new TrafficCounters(1_790_000_000L, 1L << 40, 7)
+                                : TrafficCounters.NONE);
     }
 
     private long eventMillis() {

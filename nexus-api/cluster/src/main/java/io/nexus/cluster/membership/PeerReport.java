@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param dropsReports the peer has recently dropped a RADIUS report
  * @param loading the peer is still loading its segments after a start, or is stopping, so it should not lead
  * @param hasFixedSegments the peer's configuration sets {@code cluster.segments}
+ * @param watchesSessions the peer has a watcher of session records
  * @param reaches the reach of the peer and of the nodes that answer its heartbeats; empty if its release reports none
  */
 public record PeerReport(
@@ -33,6 +34,7 @@ public record PeerReport(
         boolean dropsReports,
         boolean loading,
         boolean hasFixedSegments,
+        boolean watchesSessions,
         List<NodeReach> reaches) {
 
     /** Returns the peer's own reach. A peer that reports none is assumed to reach every node. */
@@ -98,6 +100,7 @@ public record PeerReport(
                 reply.getDropsReports(),
                 reply.getLoading(),
                 reply.getFixedSegments(),
+                reply.getWatchesSessions(),
                 reply.getReachList().stream().map(NodeReach::of).toList());
     }
 }

@@ -15,6 +15,6 @@ public final class SamplePeerReports {
             Map<Integer, PeerReport.Leadership> leaderships,
             Map<Integer, PeerReport.Replica> replicas) {
         return new PeerReport(
-                nodeId, receivedNanos, hosted, leaderships, replicas, Set.of(), false, false, false, List.of());
+                nodeId, receivedNanos, hosted, leaderships, replicas, Set.of(), false, false, false, false, List.of());
     }
 }

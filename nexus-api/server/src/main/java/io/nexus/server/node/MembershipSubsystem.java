@@ -217,6 +217,11 @@ public final class MembershipSubsystem implements AutoCloseable {
         handlers.heartbeats().announceDroppedReports(isAnyRecent);
     }
 
+    /** Sets the source from which heartbeat replies tell whether this node has a watcher of session records. */
+    public void announceSessionWatcher(BooleanSupplier hasWatcher) {
+        handlers.heartbeats().announceSessionWatcher(hasWatcher);
+    }
+
     /** Sets whether heartbeat replies say that this node's configuration fixes the number of segments. */
     public void announceFixedSegments(boolean isFixed) {
         handlers.heartbeats().announceFixedSegments(isFixed);

@@ -30,6 +30,7 @@ import io.nexus.server.config.HostPort;
 import io.nexus.server.config.RadiusClientsReloader;
 import io.nexus.server.config.SecurityConfig;
 import io.nexus.server.radius.DroppedReports;
+import io.nexus.server.radius.session.SessionCounters;
 import io.nexus.server.radius.transport.codec.AttributeDictionary;
 import io.nexus.server.service.CommandIds;
 import io.nexus.server.service.access.CallContextFactory;
@@ -110,7 +111,7 @@ final class NodeBaseFactory {
         WatchHub changes = new WatchHub(segments + 1, store, pools, setup.watchWindowBytes());
         changes.forwardTo(searchIndex);
         changes.start();
-        List<Subtree> recordSubtrees = RecordSubtrees.of(records);
+        List<Subtree> recordSubtrees = RecordSubtrees.of(records, new SessionCounters(store));
         Watches watches = components.register(new Watches(
                 new Watches.Sources(changes, new UnusedSegmentView(gate.cluster(), pools), recordSubtrees),
                 setup.maxWatchers(),

@@ -166,6 +166,7 @@ final class RunningNode implements AutoCloseable {
         base.searchIndex().pauseUnder(raft::cpuPressure);
         membership.reportEndedCredentials(base.fence()::recentlyEnded);
         membership.announceFixedSegments(!setup.config().cluster().hasAutoSegments());
+        membership.announceSessionWatcher(base.watches()::watchesSessionRecords);
         membership.announceDroppedReports(base.droppedReports()::isAnyRecent);
         // A stopping node must get no leadership either. Otherwise the ends of a broken link would hand back those that
         // it gives up.

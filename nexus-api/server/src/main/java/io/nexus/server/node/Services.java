@@ -6,6 +6,7 @@ import io.grpc.Channel;
 import io.nexus.cluster.common.Warning;
 import io.nexus.cluster.common.concurrent.ShutdownSequence;
 import io.nexus.cluster.membership.ClusterView;
+import io.nexus.cluster.membership.PeerReport;
 import io.nexus.cluster.membership.bootstrap.FeatureLevelProbe;
 import io.nexus.cluster.membership.ring.ReplicationFactor;
 import io.nexus.cluster.peer.PeerDialer;
@@ -36,7 +37,10 @@ import io.nexus.server.radius.report.CurrentConflicts;
 import io.nexus.server.radius.report.RadiusCounters;
 import io.nexus.server.radius.report.RadiusReportService;
 import io.nexus.server.radius.report.UpstreamSurvey;
+import io.nexus.server.radius.session.RadiusSessions;
+import io.nexus.server.radius.session.SessionCounters;
 import io.nexus.server.radius.session.SessionRecordCloser;
+import io.nexus.server.radius.session.WatchedSessionRecords;
 import io.nexus.server.radius.transport.DisconnectSender;
 import io.nexus.server.radius.transport.DropCause;
 import io.nexus.server.service.Readiness;
@@ -134,6 +138,7 @@ final class Services implements AutoCloseable {
     private final ShrinkMonitor shrinkMonitor;
     private final LostWriteAlarm lostWrites;
     private final SessionRecordCloser sessionCloser;
+    private final WatchedSessionRecords watchedSessions;
     private final DisconnectSender disconnectSender;
     private final PoolEvents poolEvents;
     private final ClusterObserver clusterObserver;
@@ -209,7 +214,7 @@ final class Services implements AutoCloseable {
         sessionListings = new ListingService(router, sync, bngs);
         search = new SearchService(base.searchIndex(), freshness, catalogueDirectory, base.records(), keyspaceThreads);
         lookups.findConflictsWith(search::leasesInConflictWith);
-        records = new RecordService(base.records(), recordThreads, gate::isOpen);
+        records = new RecordService(base.records(), new SessionCounters(base.store()), recordThreads, gate::isOpen);
 
         pools = new PoolService(
                 router,
@@ -219,6 +224,11 @@ final class Services implements AutoCloseable {
                 new BlockService(router, freshness, clock, keyspaceThreads),
                 clock);
         sessionCloser = newSessionCloser();
+        watchedSessions = new WatchedSessionRecords(
+                records,
+                base.contexts(),
+                this::areSessionRecordsWatched,
+                () -> self.equals(gate.groups().leader(META_SEGMENT)));
         shrinkMonitor = newShrinkMonitor();
         catalogue = new CatalogueServices(
                 new PoolGroupService(catalogueDirectory, freshness, router),
@@ -226,7 +236,14 @@ final class Services implements AutoCloseable {
                 freshness);
         radiusCounters = new RadiusCounters(clock, System::nanoTime);
         radius = RadiusServices.create(
-                allocations, lookups, pools, catalogue, records, gate.clock(), radiusCounters, base.droppedReports());
+                allocations,
+                lookups,
+                pools,
+                catalogue,
+                new RadiusSessions(records, gate.clock(), this::areSessionRecordsWatched),
+                gate.clock(),
+                radiusCounters,
+                base.droppedReports());
         counterCollector = new CounterCollector(
                 radiusCounters,
                 self,
@@ -329,6 +346,11 @@ final class Services implements AutoCloseable {
     private @Nullable InetAddress radiusAddress() {
         RadiusConfig radius = base.setup().config().radius();
         return radius == null ? null : new InetSocketAddress(radius.acctAddr().host(), 0).getAddress();
+    }
+
+    private boolean areSessionRecordsWatched() {
+        return base.watches().watchesSessionRecords()
+                || gate.peerReports().stream().anyMatch(PeerReport::watchesSessions);
     }
 
     private SessionRecordCloser newSessionCloser() {
@@ -447,6 +469,7 @@ final class Services implements AutoCloseable {
         var unused = base.bootstrap().majorityRolledBack().thenAccept(lostWrites::onRolledBackMajority);
         base.changes().forwardTo(sessionCloser);
         sessionCloser.start();
+        watchedSessions.start();
         usageSampler.start(gate::isOpen);
         bngMonitor.start();
         journal.start(base.setup().directory().events(), clusterObserver, gate::isOpen);
@@ -460,6 +483,7 @@ final class Services implements AutoCloseable {
                 shrinkMonitor,
                 lostWrites,
                 sessionCloser,
+                watchedSessions,
                 usageSampler,
                 bngMonitor,
                 journal,

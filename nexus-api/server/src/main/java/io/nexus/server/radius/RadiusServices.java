@@ -7,7 +7,6 @@ import io.nexus.server.service.allocation.AllocationService;
 import io.nexus.server.service.lookup.LookupService;
 import io.nexus.server.service.pool.CatalogueServices;
 import io.nexus.server.service.pool.PoolService;
-import io.nexus.server.service.record.RecordService;
 import java.time.InstantSource;
 
 /** The RADIUS services of one node, which rlm_rest and the UDP endpoint share. */
@@ -18,11 +17,11 @@ public record RadiusServices(RadiusAccess access, RadiusAccounting accounting) {
             LookupService lookups,
             PoolService pools,
             CatalogueServices catalogue,
-            RecordService records,
+            RadiusSessions sessions,
             InstantSource clock,
             RadiusCounters counters,
             DroppedReports dropped) {
-        RadiusSessions sessions = new RadiusSessions(records, clock);
+
         return new RadiusServices(
                 new RadiusAccess(allocations, pools, catalogue, sessions, counters, Scheduler.SYSTEM),
                 new RadiusAccounting(allocations.lineLeases(), lookups, pools, sessions, clock, counters, dropped));

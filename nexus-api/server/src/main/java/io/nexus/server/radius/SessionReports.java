@@ -31,6 +31,7 @@ import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
 import io.nexus.statemachine.model.SessionRuleLevel;
+import io.nexus.statemachine.model.TrafficCounters;
 import io.nexus.statemachine.rows.AllocationRow;
 import java.util.EnumSet;
 import java.util.List;
@@ -134,7 +135,16 @@ final class SessionReports {
             NamedLeases named = new NamedLeases(delivered, subscriber, space, pools, observer::tooWide, context);
             return new ReportDelivery(leases, lookups, pools, records, dropped, plan, named, observer, context)
                     .deliver(subscriber, space)
-                    .thenCompose(outcomes -> finish(packet, identity, report, outcomes, showsOtherSession, context));
+                    .thenCompose(outcomes -> finish(
+                            packet,
+                            identity,
+                            report,
+                            outcomes,
+                            showsOtherSession,
+                            !timing.counters().isNone()
+                                    && !identity.sessionId().isEmpty()
+                                    && skipsSessionRecord(subscriber, identity, addresses),
+                            context));
         }));
     }
 
@@ -145,7 +155,11 @@ final class SessionReports {
         return packet.timing(records.nowMillis())
                 .atLevel(SessionRuleLevel.NEWEST)
                 .withNames(packet.sentNames().without(verbatimId, ""))
-                .via(path, packet.isCopy());
+                .via(path, packet.isCopy())
+                .withCounters(
+                        packet.isInterimUpdate() && leases.storesCounters()
+                                ? records.counters(packet)
+                                : TrafficCounters.NONE);
     }
 
     /**
@@ -234,6 +248,7 @@ final class SessionReports {
             SessionReport report,
             List<Outcome.Reported> outcomes,
             boolean showsOtherSession,
+            boolean isListedWithCounters,
             CallContext context) {
         for (Outcome.Reported outcome : outcomes) {
             Outcome.Rejected refusal = outcome.refusal();
@@ -252,7 +267,11 @@ final class SessionReports {
         if (!report.is(Flag.STOP)) {
             return report.is(Flag.SERVICE)
                     ? CompletableFuture.completedFuture(null)
-                    : records.reportedUnlessParentIsShown(recorded, identity, context);
+                    : records.reported(
+                            recorded,
+                            identity,
+                            isListedWithCounters && !matches.isEmpty() && holder.equals(report.subscriber()),
+                            context);
         }
         boolean isOffline =
                 matches.isEmpty() ? !showsOtherSession && !report.is(Flag.SERVICE) : !any(matches, LeaseMatch::isInUse);

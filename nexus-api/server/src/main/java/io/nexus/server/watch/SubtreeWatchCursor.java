@@ -50,6 +50,10 @@ final class SubtreeWatchCursor implements WatchCursor {
         return subtree.name();
     }
 
+    boolean includesSessionRecords() {
+        return paths.stream().anyMatch(subtree::includesSessionRecords);
+    }
+
     void resume(String from) {
         position = from;
         mayHaveMore = true;

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -36,6 +37,9 @@ import org.slf4j.LoggerFactory;
  * and lets them send. Two bulk threads read the pages of snapshots.
  */
 final class WatchLoop {
+    /** A watcher of session records still counts for this long, so that a reconnect does not cause a pass over all records. */
+    private static final long RECONNECT_NANOS = TimeUnit.MINUTES.toNanos(10);
+
     private static final Logger LOG = LoggerFactory.getLogger(WatchLoop.class);
     private static final int BULK_THREADS = 2;
     private static final int MAX_QUEUED_READS = 100_000; // Each watcher queues at most one read.
@@ -62,6 +66,9 @@ final class WatchLoop {
     private volatile long lag;
     /** False while there are no watchers, so that writer threads need not wake the serving thread. */
     private volatile boolean hasWatchers;
+
+    private final Set<WatchSession> sessionRecordWatchers = ConcurrentHashMap.newKeySet();
+    private volatile long sessionRecordsWatchedUntilNanos = System.nanoTime();
     /** The reason for rejecting new watchers, once the loop is draining. */
     private @Nullable Problem drainReason;
 
@@ -136,6 +143,9 @@ final class WatchLoop {
                     .forEach(
                             dispatchCursor -> session.add(new SegmentWatchCursor(dispatchCursor, hub, setup.filter())));
             sessions.add(session);
+            if (session.includesSessionRecords()) {
+                sessionRecordWatchers.add(session);
+            }
             hasWatchers = true; // The dispatch may have ended the only other session.
             index.add(session);
             session.begin(token);
@@ -312,6 +322,10 @@ final class WatchLoop {
             index.remove(session);
             hasWatchers = !sessions.isEmpty();
         }
+        if (sessionRecordWatchers.contains(session)) {
+            sessionRecordsWatchedUntilNanos = System.nanoTime() + RECONNECT_NANOS;
+            sessionRecordWatchers.remove(session);
+        }
         watcherEndedListener.accept(session.transport);
     }
 
@@ -340,5 +354,9 @@ final class WatchLoop {
             }
         }
         return streams;
+    }
+
+    boolean watchesSessionRecords() {
+        return !sessionRecordWatchers.isEmpty() || sessionRecordsWatchedUntilNanos - System.nanoTime() > 0;
     }
 }

@@ -393,4 +393,8 @@ final class WatchSession {
         loop.remove(this);
         return true;
     }
+
+    boolean includesSessionRecords() {
+        return subtreeCursors.stream().anyMatch(SubtreeWatchCursor::includesSessionRecords);
+    }
 }

@@ -197,4 +197,9 @@ public final class Watches implements AutoCloseable {
         drain();
         loop.close();
     }
+
+    /** Returns whether this node has a watcher of session records, or had one in the last minutes. */
+    public boolean watchesSessionRecords() {
+        return loop.watchesSessionRecords();
+    }
 }

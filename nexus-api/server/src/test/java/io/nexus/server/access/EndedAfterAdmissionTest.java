@@ -71,8 +71,8 @@ final class EndedAfterAdmissionTest {
         assertThat(recovery.recheck()).isNull();
 
         long id = Author.idOf(cluster.access.credentials().get(0));
-        reports = List.of(
-                new PeerReport("peer", 0, Set.of(), Map.of(), Map.of(), Set.of(id), false, false, false, List.of()));
+        reports = List.of(new PeerReport(
+                "peer", 0, Set.of(), Map.of(), Map.of(), Set.of(id), false, false, false, false, List.of()));
 
         assertThat(recovery.recheck()).isNotNull().asString().contains("revoked");
     }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nexus.server.radius.DroppedReports;
 import io.nexus.server.radius.RadiusServices;
+import io.nexus.server.radius.session.RadiusSessions;
 import io.nexus.server.transport.http.HttpServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -36,7 +37,10 @@ public final class HttpFixture implements AutoCloseable {
             cluster.lookupService,
             cluster.pools,
             cluster.catalogue,
-            cluster.records,
+            new RadiusSessions(
+                    cluster.records,
+                    () -> Instant.ofEpochMilli(cluster.clockMillis.get()),
+                    cluster.watches::watchesSessionRecords),
             () -> Instant.ofEpochMilli(cluster.clockMillis.get()),
             cluster.radiusCounters,
             new DroppedReports(() -> 0));

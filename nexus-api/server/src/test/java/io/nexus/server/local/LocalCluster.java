@@ -35,6 +35,7 @@ import io.nexus.server.radius.report.CurrentConflicts;
 import io.nexus.server.radius.report.RadiusCounters;
 import io.nexus.server.radius.report.RadiusReportService;
 import io.nexus.server.radius.report.UpstreamSurvey;
+import io.nexus.server.radius.session.SessionCounters;
 import io.nexus.server.radius.transport.DropCause;
 import io.nexus.server.service.CommandIds;
 import io.nexus.server.service.Readiness;
@@ -295,7 +296,7 @@ public final class LocalCluster implements AutoCloseable {
                     throw new AssertionError(failure);
                 }));
         new RecordSync(replica, new NoPeers(), () -> 0, recordMetrics, settings).start(true);
-        records = new RecordService(replica, threads, joined::get);
+        records = new RecordService(replica, new SessionCounters(store), threads, joined::get);
         searchIndex = new SearchIndex(store, replica);
         search = new SearchService(searchIndex, ages, catalogueDirectory.catalogueDirectory(), replica, threads);
         lookupService.findConflictsWith(search::leasesInConflictWith);
@@ -306,7 +307,7 @@ public final class LocalCluster implements AutoCloseable {
             catalogueDirectory.onStep(step);
             changes.onStep(step);
         });
-        List<Subtree> recordSubtrees = RecordSubtrees.of(replica);
+        List<Subtree> recordSubtrees = RecordSubtrees.of(replica, new SessionCounters(store));
         watches = new Watches(
                 new Watches.Sources(changes, new SteadyCluster(NODE, plan()), recordSubtrees), WATCHERS_MAX, meters);
         gateways = new BngReleaseService(router, ages, () -> Instant.ofEpochMilli(clockMillis.get()));

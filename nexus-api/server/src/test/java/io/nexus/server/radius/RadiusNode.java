@@ -28,7 +28,7 @@ final class RadiusNode implements AutoCloseable {
     };
     final DroppedReports dropped = new DroppedReports(() -> TimeUnit.MILLISECONDS.toNanos(cluster.clockMillis.get()));
     InterimInterval interval = InterimInterval.AUTO;
-    final RadiusSessions sessions = new RadiusSessions(cluster.records, clock);
+    final RadiusSessions sessions = new RadiusSessions(cluster.records, clock, cluster.watches::watchesSessionRecords);
     private final RadiusAccess access = access(Scheduler.SYSTEM);
 
     RadiusAccess access(Scheduler scheduler) {

@@ -39,7 +39,7 @@ final class LockstepRecords implements AutoCloseable {
                 }));
         new RecordSync(records, new NoPeers(), () -> 0, metrics, settings).start(true);
         records.betweenWrites(() -> null).join();
-        service = new RecordService(records, Runnable::run, () -> acceptsWrites && beforeWrite());
+        service = new RecordService(records, view -> view, Runnable::run, () -> acceptsWrites && beforeWrite());
     }
 
     RecordService service() {

@@ -80,7 +80,7 @@ final class RadiusEndpoint {
         this.isp = isp;
         InstantSource clock = node.clock;
         this.node = node;
-        RadiusSessions sessions = new RadiusSessions(node.records, clock);
+        RadiusSessions sessions = new RadiusSessions(node.records, clock, () -> false);
         RadiusCounters counters = new RadiusCounters(clock, () -> 0);
         access = new RadiusAccess(node.allocations, node.pools, node.catalogue, sessions, counters, loop::after);
         accounting = new RadiusAccounting(

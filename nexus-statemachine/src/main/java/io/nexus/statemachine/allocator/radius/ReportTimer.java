@@ -204,7 +204,8 @@ final class ReportTimer implements SessionTimer {
                         isMeasured ? SessionTiming.pathId(timing.path()) : SessionTiming.UNMEASURED,
                         timing.names().or(before.names()),
                         null,
-                        0));
+                        0,
+                        timing.counters()));
     }
 
     /** A clock that is ahead or not set dates no report without an offset, so even that of a late report is better than none. */

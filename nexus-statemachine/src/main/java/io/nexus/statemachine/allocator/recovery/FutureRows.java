@@ -4,6 +4,7 @@ import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.SessionTiming;
+import io.nexus.statemachine.model.TrafficCounters;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.ClockRow;
 import io.nexus.statemachine.rows.FormerRow;
@@ -100,7 +101,8 @@ final class FutureRows {
                 SessionTiming.UNMEASURED,
                 old.names(),
                 old.rollbackLine(),
-                old.rollbackWaitMillis());
+                old.rollbackWaitMillis(),
+                TrafficCounters.NONE);
         return new AccountingSession(
                 session.state(),
                 session.bng(),

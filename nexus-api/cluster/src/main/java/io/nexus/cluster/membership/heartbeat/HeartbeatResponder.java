@@ -44,6 +44,7 @@ public final class HeartbeatResponder {
     private final LeaseClock clock;
     private volatile Supplier<List<Long>> endedCredentials = List::of;
     private volatile boolean hasFixedSegments;
+    private volatile BooleanSupplier watchesSessions = () -> false;
     private volatile BooleanSupplier dropsReports = () -> false;
     private volatile BooleanSupplier loading = () -> false;
     private volatile Supplier<List<Reach>> reach = List::of;
@@ -92,6 +93,11 @@ public final class HeartbeatResponder {
         dropsReports = isAnyRecent;
     }
 
+    /** Sets the source from which heartbeat replies tell whether this node has a watcher of session records. */
+    public void announceSessionWatcher(BooleanSupplier hasWatcher) {
+        watchesSessions = hasWatcher;
+    }
+
     /** Sets whether heartbeat replies say that this node's configuration fixes the number of segments. */
     public void announceFixedSegments(boolean isFixed) {
         hasFixedSegments = isFixed;
@@ -133,7 +139,8 @@ public final class HeartbeatResponder {
             reply.addAllEndedCredentials(endedCredentials.get()).addAllReach(reach.get());
             reply.setDropsReports(dropsReports.getAsBoolean())
                     .setLoading(loading.getAsBoolean())
-                    .setFixedSegments(hasFixedSegments);
+                    .setFixedSegments(hasFixedSegments)
+                    .setWatchesSessions(watchesSessions.getAsBoolean());
             topology.current().groups().forEach(segment -> addSegmentReport(segment, request.getFrom(), reply));
         }
         return reply.build();

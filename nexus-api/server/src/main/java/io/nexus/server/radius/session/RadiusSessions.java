@@ -9,12 +9,15 @@ import io.nexus.server.service.record.RecordKind;
 import io.nexus.server.service.record.RecordService;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.TrafficCounters;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,15 +38,21 @@ public final class RadiusSessions {
     private static final int SPELLING_LENGTH_MAX = 253;
 
     private static final long MILLIS_PER_SECOND = 1_000;
+    static final String ACTIVE = "active";
     private static final String ACCEPTED = "accepted";
-    private static final List<Object> STAGES = List.of(ACCEPTED, "active", STOPPED);
+    private static final List<Object> STAGES = List.of(ACCEPTED, ACTIVE, STOPPED);
+    private static final List<String> TEXT_FIELDS =
+            List.of("session_id", "bng_id", "nas_port", "circuit_id", "mac", "ip", "state");
 
     private final RecordService records;
     private final InstantSource clock;
+    private final BooleanSupplier isWatched;
     private final StoppedSessions stopped;
     private final HeartbeatRelay heartbeats;
 
-    public RadiusSessions(RecordService records, InstantSource clock) {
+    /** @param isWatched tells whether any node has a watcher of session records */
+    public RadiusSessions(RecordService records, InstantSource clock, BooleanSupplier isWatched) {
+        this.isWatched = isWatched;
         this.records = records;
         this.clock = clock;
         this.stopped = new StoppedSessions();
@@ -128,20 +137,48 @@ public final class RadiusSessions {
                         .isPresent());
     }
 
-    /** Records an active session whose leases the Raft log tracks. A record that shows the session's live parent stays as it is. */
-    public CompletableFuture<Void> reportedUnlessParentIsShown(
-            RadiusPacket packet, PacketIdentity identity, CallContext context) {
-        Map<String, Object> fields = fields(packet, identity, "active", ip(packet), startSeconds(packet));
+    /** Returns the counters of an Interim-Update, or none if they do not fit their 63 bits. */
+    public TrafficCounters counters(RadiusPacket packet) {
+        long input = packet.octets("Input");
+        long output = packet.octets("Output");
+        return input < 0 || output < 0 || nowSeconds() <= 0
+                ? TrafficCounters.NONE
+                : new TrafficCounters(nowSeconds(), input, output);
+    }
+
+    /**
+     * Records an active session whose leases the Raft log tracks. A record that shows the session's live parent stays as it is.
+     *
+     * @param areCountersInLeases the session's leases have the packet's counters, so a record that differs only in those stays too
+     */
+    public CompletableFuture<Void> reported(
+            RadiusPacket packet, PacketIdentity identity, boolean areCountersInLeases, CallContext context) {
+        Map<String, Object> fields = fields(packet, identity, ACTIVE, ip(packet), startSeconds(packet));
         String parent = packet.parentSessionId();
-        if (parent.isEmpty()) {
+        boolean mayStay = areCountersInLeases && !isWatched.getAsBoolean();
+        if (parent.isEmpty() && !mayStay) {
             return putBehind(packet, fields, context);
         }
         return readRecord(packet, context)
-                .thenCompose(found ->
-                        found.filter(stored -> !isStopped(stored) && parent.equals(stored.get("session_id")))
-                                        .isPresent()
-                                ? CompletableFuture.completedFuture(null)
-                                : putBehind(packet, fields, context));
+                .thenCompose(found -> found.filter(stored -> !isStopped(stored))
+                                .filter(stored -> (!parent.isEmpty() && parent.equals(stored.get("session_id")))
+                                        || (mayStay && lacksOnlyCounters(stored, fields)))
+                                .isPresent()
+                        ? CompletableFuture.completedFuture(null)
+                        : putBehind(packet, fields, context));
+    }
+
+    /** {@link SessionCounters} takes only counters that are newer than the record, so the record must be clearly older. */
+    private static boolean lacksOnlyCounters(Map<String, Object> stored, Map<String, Object> reported) {
+        return TEXT_FIELDS.stream()
+                        .allMatch(field -> stored.getOrDefault(field, "").equals(reported.get(field)))
+                && Objects.equals(stored.get("metadata"), reported.get("metadata"))
+                && Math.abs(number(stored, "started_at") - number(reported, "started_at")) <= SLACK_SECONDS
+                && number(stored, "last_seen_at") + SLACK_SECONDS < number(reported, "last_seen_at");
+    }
+
+    private static long number(Map<String, Object> fields, String name) {
+        return (Long) fields.getOrDefault(name, 0L);
     }
 
     /** Returns whether the stored record shows the same session as the written one, but started or stopped since. */

@@ -172,7 +172,7 @@ public final class SessionRecordCloser implements CommitListener, AutoCloseable 
             return leases.unitsOf(name, keys, context())
                     .thenCompose(left -> any(left.units(), unit -> listsSession(unit.lineLease(), record.fields()))
                             ? CompletableFuture.completedFuture(null)
-                            : markStopped(record));
+                            : markStopped(SessionCounters.join(record, List.of(ended))));
         });
     }
 

@@ -116,6 +116,11 @@ public final class LineLeaseService {
         return access.router().featureLevel() >= FeatureLevel.LEVEL_6;
     }
 
+    /** True if a report may carry its counters to the leases. */
+    public boolean storesCounters() {
+        return access.router().featureLevel() >= FeatureLevel.LEVEL_6;
+    }
+
     /** See {@link CommandRouter#clusterTag}. */
     public int clusterTag() {
         return access.router().clusterTag();

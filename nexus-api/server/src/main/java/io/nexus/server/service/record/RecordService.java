@@ -29,6 +29,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -74,16 +75,19 @@ public final class RecordService {
     private final Records records;
     private final AwaitedWrites awaited;
     private final DeferredPuts deferred;
+    private final UnaryOperator<View> join;
     private final Executor readers;
     private final BooleanSupplier isClusterMember;
 
     /**
      * Creates the service.
      *
+     * @param join adds the fields that are stored elsewhere to a record that is read; it may block on disk
      * @param readers runs reads, which may block on disk
      * @param isClusterMember false until this node has joined a cluster, because a write would not be replicated before that
      */
-    public RecordService(Records records, Executor readers, BooleanSupplier isClusterMember) {
+    public RecordService(Records records, UnaryOperator<View> join, Executor readers, BooleanSupplier isClusterMember) {
+        this.join = join;
         this.records = records;
         this.awaited = new AwaitedWrites(records);
         this.deferred = new DeferredPuts(records);
@@ -107,8 +111,12 @@ public final class RecordService {
         }
     }
 
-    /** One record. The field values have the types that {@link RecordField.Type} describes. */
-    public record View(RecordKind kind, String id, Map<String, Object> fields, Version version) {}
+    /**
+     * One record. The field values have the types that {@link RecordField.Type} describes.
+     *
+     * @param isJoined some fields are newer than the stored ones of this version
+     */
+    public record View(RecordKind kind, String id, Map<String, Object> fields, Version version, boolean isJoined) {}
 
     /**
      * The result of reading a record from the local replica.
@@ -178,7 +186,8 @@ public final class RecordService {
                         return value;
                     }))
                     .thenApply(written -> new Put(
-                            new View(kind, storedId, fields, Version.of(written.revision())), written.created()));
+                            new View(kind, storedId, fields, Version.of(written.revision()), false),
+                            written.created()));
         });
     }
 
@@ -330,7 +339,7 @@ public final class RecordService {
             if (found == null) {
                 requireCompleteReplica();
             }
-            return new Read(kind, id, found == null ? null : view(kind, found), asOf, records.nodeId());
+            return new Read(kind, id, found == null ? null : join.apply(view(kind, found)), asOf, records.nodeId());
         });
     }
 
@@ -388,7 +397,7 @@ public final class RecordService {
             List<Revision> found = scoped(context).list(kind, prefix, after, max + 1);
             List<View> views = found.stream()
                     .limit(max)
-                    .map(revision -> view(kind, revision))
+                    .map(revision -> join.apply(view(kind, revision)))
                     .toList();
             return new Page(views, found.size() > max, asOf, records.nodeId());
         });
@@ -469,7 +478,7 @@ public final class RecordService {
     private static View view(RecordKind kind, Revision revision) {
         String id = Objects.requireNonNull(kind.id(revision.key()));
         byte[] value = Objects.requireNonNull(revision.value());
-        return new View(kind, id, RecordValues.decode(value), Version.of(revision));
+        return new View(kind, id, RecordValues.decode(value), Version.of(revision), false);
     }
 
     private void requireVersion(RecordKind kind, String id, @Nullable Revision before, String ifMatch) {

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,20 +30,25 @@ public final class RecordSubtrees {
 
     private RecordSubtrees() {}
 
-    /** Creates the subtrees. Call it once per node, before the records change. */
-    public static List<Subtree> of(Records records) {
+    /**
+     * Creates the subtrees. Call it once per node, before the records change.
+     *
+     * @param join as for {@link RecordService}
+     */
+    public static List<Subtree> of(Records records, UnaryOperator<RecordService.View> join) {
         long run = UUID.randomUUID().getMostSignificantBits();
         RecordChanges changes = new RecordChanges(records, Long.toUnsignedString(run, Character.MAX_RADIX));
-        return List.of(new Subscribers(records, changes, Scope.ALL), new Devices(records, changes, Scope.ALL));
+        return List.of(new Subscribers(records, join, changes, Scope.ALL), new Devices(records, changes, Scope.ALL));
     }
 
-    private static @Nullable JsonNode json(Records records, Scope scope, RecordKind kind, String id) {
+    private static @Nullable JsonNode json(
+            Records records, UnaryOperator<RecordService.View> join, Scope scope, RecordKind kind, String id) {
         Revision found = new ScopedRecords(records, scope).get(kind, id);
         if (found == null) {
             records.freshness().requireComplete();
             return null;
         }
-        return RecordJson.of(RecordService.view(found));
+        return RecordJson.of(join.apply(RecordService.view(found)));
     }
 
     private static List<Revision> page(Records records, Scope scope, RecordKind kind, String after, int max) {
@@ -54,10 +60,12 @@ public final class RecordSubtrees {
         return Objects.requireNonNull(kind.id(revision.key()));
     }
 
-    private record Subscribers(Records records, RecordChanges recordChanges, Scope scope) implements Subtree {
+    private record Subscribers(
+            Records records, UnaryOperator<RecordService.View> join, RecordChanges recordChanges, Scope scope)
+            implements Subtree {
         @Override
         public Subtree within(Scope limited) {
-            return new Subscribers(records, recordChanges, limited);
+            return new Subscribers(records, join, recordChanges, limited);
         }
 
         @Override
@@ -73,7 +81,12 @@ public final class RecordSubtrees {
         @Override
         public Value get(List<String> path) {
             RecordKind kind = path.size() == 2 ? kind(path.get(1)) : null;
-            return new Value(kind == null ? null : json(records, scope, kind, path.get(0)), Set.of());
+            return new Value(kind == null ? null : json(records, join, scope, kind, path.get(0)), Set.of());
+        }
+
+        @Override
+        public boolean includesSessionRecords(List<String> path) {
+            return scope.isUnlimited() && (path.size() < 2 || path.get(1).equals(SESSION));
         }
 
         private static @Nullable RecordKind kind(String leaf) {
@@ -91,7 +104,7 @@ public final class RecordSubtrees {
             }
             List<Child> leaves = new ArrayList<>();
             for (String leaf : path.size() == 1 ? List.of(CONFIG, SESSION) : List.<String>of()) {
-                JsonNode json = json(records, scope, Objects.requireNonNull(kind(leaf)), path.get(0));
+                JsonNode json = json(records, join, scope, Objects.requireNonNull(kind(leaf)), path.get(0));
                 if (json != null) {
                     leaves.add(Child.leaf(leaf, json));
                 }
@@ -145,7 +158,11 @@ public final class RecordSubtrees {
 
         @Override
         public Value get(List<String> path) {
-            return new Value(path.size() == 1 ? json(records, scope, RecordKind.DEVICE, path.get(0)) : null, Set.of());
+            return new Value(
+                    path.size() == 1
+                            ? json(records, UnaryOperator.identity(), scope, RecordKind.DEVICE, path.get(0))
+                            : null,
+                    Set.of());
         }
 
         @Override

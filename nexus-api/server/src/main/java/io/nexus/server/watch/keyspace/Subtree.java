@@ -48,6 +48,11 @@ public interface Subtree {
         throw Scope.outside("The path " + KeyPath.of(name()));
     }
 
+    /** Returns whether a watcher of this path gets the changes of session records. */
+    default boolean includesSessionRecords(List<String> path) {
+        return false;
+    }
+
     /** Returns the subtree's own change source, or null if it has none. */
     default @Nullable ChangeSource changes() {
         return null;

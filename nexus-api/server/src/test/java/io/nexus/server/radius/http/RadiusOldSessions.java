@@ -36,8 +36,8 @@ final class RadiusOldSessions {
         RadiusPacket packet = line.packet();
         PoolEntry pool = cluster.directory.byId(poolId);
         commit(pool, allocate(packet, pool));
-        new RadiusSessions(cluster.records, () -> Instant.ofEpochMilli(cluster.clockMillis.get()))
-                .reportedUnlessParentIsShown(packet, PacketIdentity.of(packet), LocalCluster.deadline())
+        new RadiusSessions(cluster.records, () -> Instant.ofEpochMilli(cluster.clockMillis.get()), () -> false)
+                .reported(packet, PacketIdentity.of(packet), false, LocalCluster.deadline())
                 .join();
         return line;
     }

@@ -24,6 +24,7 @@ import io.nexus.server.local.LocalCluster;
 import io.nexus.server.radius.DroppedReports;
 import io.nexus.server.radius.RadiusServices;
 import io.nexus.server.radius.packet.RadiusPacket;
+import io.nexus.server.radius.session.RadiusSessions;
 import io.nexus.server.radius.transport.codec.Attribute;
 import io.nexus.server.radius.transport.codec.AttributeDictionary;
 import io.nexus.server.radius.transport.codec.PacketSigner;
@@ -64,7 +65,10 @@ class ClusterDecisionsTest {
                     cluster.lookupService,
                     cluster.pools,
                     cluster.catalogue,
-                    cluster.records,
+                    new RadiusSessions(
+                            cluster.records,
+                            () -> Instant.ofEpochMilli(cluster.clockMillis.get()),
+                            cluster.watches::watchesSessionRecords),
                     () -> Instant.ofEpochMilli(cluster.clockMillis.get()),
                     cluster.radiusCounters,
                     new DroppedReports(() -> 0)),

@@ -112,6 +112,6 @@ final class RevocationFenceTest {
     }
 
     private static PeerReport report(Set<Long> ended) {
-        return new PeerReport("peer", 0, Set.of(), Map.of(), Map.of(), ended, false, false, false, List.of());
+        return new PeerReport("peer", 0, Set.of(), Map.of(), Map.of(), ended, false, false, false, false, List.of());
     }
 }

@@ -41,9 +41,9 @@ class RecordSubtreesTest {
             failure -> {
                 throw new AssertionError(failure);
             }));
-    private final RecordService service = new RecordService(records, Runnable::run, () -> true);
-    private final Subtree subscribers = RecordSubtrees.of(records).get(0);
-    private final Subtree devices = RecordSubtrees.of(records).get(1);
+    private final RecordService service = new RecordService(records, view -> view, Runnable::run, () -> true);
+    private final Subtree subscribers = RecordSubtrees.of(records, view -> view).get(0);
+    private final Subtree devices = RecordSubtrees.of(records, view -> view).get(1);
 
     @BeforeEach
     void start() {
