@@ -149,7 +149,7 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
             return refuse(problems.shuttingDown());
         }
         if (deadlineNanos - now <= 0) {
-            return refuse(problems.deadlinePassed(segment));
+            return refuse(missedDeadline(segment, now));
         }
         if (pauseGuard.refuses(now)) {
             return refuse(problems.paused());
@@ -306,7 +306,7 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
         for (RoutedCommand command : pending) {
             if (command.isTimedOut(nowNanos)) {
                 command.abandon();
-                fail(command, command.possiblyApplied() ? unknown(command) : noLeader(command, nowNanos));
+                fail(command, command.possiblyApplied() ? unknown(command) : timedOut(command, nowNanos));
             } else if (command.isRetryDue(nowNanos)) {
                 retry(command);
             } else if (isSentToFormerLeader(command, leaders) && command.abandon()) {
@@ -367,12 +367,18 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
         return problems.outcomeUnknown(command.segment(), command.target());
     }
 
-    private Problem noLeader(RoutedCommand command, long nowNanos) {
+    private Problem timedOut(RoutedCommand command, long nowNanos) {
         if (command.wasUnconfirmed()) {
             return problems.author(command, SubmitFailure.CREDENTIAL_UNCONFIRMED);
         }
-        int segment = command.segment();
-        return problems.noLeader(segment, lastLeaders.get(segment), outages.outageMillis(segment, nowNanos));
+        return missedDeadline(command.segment(), nowNanos);
+    }
+
+    private Problem missedDeadline(int segment, long nowNanos) {
+        long outageMillis = outages.outageMillis(segment, nowNanos);
+        return groups.leader(segment) != null && outageMillis == 0
+                ? problems.deadlinePassed(segment)
+                : problems.noLeader(segment, lastLeaders.get(segment), outageMillis);
     }
 
     private void fail(RoutedCommand command, Problem problem) {

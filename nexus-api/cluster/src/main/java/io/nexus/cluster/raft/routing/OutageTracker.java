@@ -74,7 +74,7 @@ final class OutageTracker {
     /** Returns the duration of the segment's outage; 0 if there is none. */
     long outageMillis(int segment, long nowNanos) {
         Outage outage = outages.get(segment);
-        return outage == null ? 0 : Math.max(0, (nowNanos - outage.beganNanos) / 1_000_000);
+        return outage == null || isOver(outage, nowNanos) ? 0 : Math.max(0, (nowNanos - outage.beganNanos) / 1_000_000);
     }
 
     private static boolean isOver(Outage outage, long nowNanos) {

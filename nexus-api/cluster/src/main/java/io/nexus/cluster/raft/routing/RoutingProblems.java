@@ -84,11 +84,12 @@ public final class RoutingProblems {
                 limit);
     }
 
+    /** The segment has a leader, so the operator has to look for load and not for a failed node. */
     Problem deadlinePassed(int segment) {
         return Problem.retry(
-                Reason.NO_LEADER,
+                Reason.OVERLOADED,
                 RETRY_AFTER,
-                "The request's deadline passed before it could be sent to %s. Nothing was changed. Retry"
+                "The request's deadline passed before the leader of %s could take it. Nothing was changed. Retry"
                         + " with a longer timeout.",
                 decapitalize(segmentName(segment)));
     }

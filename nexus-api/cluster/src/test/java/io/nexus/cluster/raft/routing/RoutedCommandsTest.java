@@ -256,7 +256,7 @@ class RoutedCommandsTest {
         logA.apply(0);
         logA.apply(1);
 
-        assertThat(problem.reason()).isEqualTo(Reason.NO_LEADER);
+        assertThat(problem.reason()).isEqualTo(Reason.OVERLOADED);
         assertThat(answer(first)).isEqualTo("1@1");
         assertThat(answer(second)).isEqualTo("2@2");
         assertThat(logA.proposals()).hasSize(2);
@@ -320,10 +320,10 @@ class RoutedCommandsTest {
     }
 
     @Test
-    void submit_deadlinePassed_isNotTried() throws Exception {
+    void submit_deadlinePassed_isNotTried_andBlamesNoMissingLeader() throws Exception {
         Problem problem = problem(a.submit(1, Duration.ofMillis(-1)));
 
-        assertThat(problem.reason()).isEqualTo(Reason.NO_LEADER);
+        assertThat(problem.reason()).isEqualTo(Reason.OVERLOADED);
         assertThat(logA.proposals()).isEmpty();
     }
 
