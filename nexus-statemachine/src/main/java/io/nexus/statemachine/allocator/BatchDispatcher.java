@@ -463,7 +463,7 @@ final class BatchDispatcher {
         } catch (IllegalArgumentException e) { // the catalogue should have rejected this pool
             return Rejections.invalid("cidr", String.valueOf(e.getMessage()));
         }
-        pools.put(entry.instance(), pool);
+        state.add(pool);
         state.hasPools = true;
         state.setHistoryRetention(entry);
         transaction.pools().put(pool, false, transaction.clockMillis());

@@ -282,6 +282,8 @@ public final class CommandCodec {
                 ListingCodec.readSegmentStep(type, reader);
             case SyncCodec.CALL,
                     SyncCodec.CALL_5,
+                    SyncCodec.CALL_6,
+                    SyncCodec.BEGIN_RELEASE,
                     SyncCodec.OPEN_POOL,
                     SyncCodec.OPEN_POOL_AFTER_LOSS,
                     SyncCodec.REQUEST_TABLE,

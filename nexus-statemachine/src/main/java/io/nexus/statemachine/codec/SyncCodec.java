@@ -3,6 +3,7 @@ package io.nexus.statemachine.codec;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ListingStep;
 import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.PoolRanges;
 import io.nexus.statemachine.command.SegmentListingStep;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Attachment;
@@ -22,6 +23,8 @@ public final class SyncCodec {
     static final int CALL_5 = 167;
     static final int OPEN_POOL = 168;
     static final int OPEN_POOL_AFTER_LOSS = 183;
+    static final int CALL_6 = 210;
+    static final int BEGIN_RELEASE = 211;
 
     private SyncCodec() {}
 
@@ -29,13 +32,12 @@ public final class SyncCodec {
         if (command instanceof SyncCommand.Call call) {
             SyncCommand.Page page = call.page();
             boolean isLevel4 = call.featureLevel() == FeatureLevel.LEVEL_4;
-            ListCodec.write(
-                    out.u8(isLevel4 ? CALL : CALL_5)
-                            .string(call.gateway())
-                            .u64(call.tenant())
-                            .u64(call.process()),
-                    call.pools(),
-                    ByteWriter::vint31);
+            boolean hasRanges = call.featureLevel() == FeatureLevel.LEVEL_6;
+            out.u8(isLevel4 ? CALL : hasRanges ? CALL_6 : CALL_5)
+                    .string(call.gateway())
+                    .u64(call.tenant())
+                    .u64(call.process());
+            writePools(out, call.pools(), hasRanges);
             out.bool(page != null);
             if (page != null) {
                 writeToken(out, page.token())
@@ -53,6 +55,8 @@ public final class SyncCodec {
         } else if (command instanceof SyncCommand.OpenPoolAwaiting open) {
             PoolEntryCodec.write(out.u8(open.isAfterLoss() ? OPEN_POOL_AFTER_LOSS : OPEN_POOL), open.pool());
             ListCodec.write(out, open.listers(), SyncCodec::writeLister);
+        } else if (command instanceof SyncCommand.BeginRelease release) {
+            writePools(out.u8(BEGIN_RELEASE).string(release.gateway()).u64(release.tenant()), release.pools(), true);
         } else if (command instanceof SyncCommand.RequestTable request) {
             out.u8(REQUEST_TABLE).string(request.gateway()).u64(request.tenant());
         } else if (command instanceof ListingStep step) {
@@ -66,14 +70,17 @@ public final class SyncCodec {
 
     static Command read(int type, ByteReader in) {
         return switch (type) {
-            case CALL, CALL_5 ->
+            case CALL, CALL_5, CALL_6 ->
                 new SyncCommand.Call(
                         in.string(),
                         in.u64(),
                         in.u64(),
-                        ListCodec.read(in, 1, ByteReader::vint31),
+                        readPools(in, type == CALL_6),
                         in.bool() ? readPage(in, type) : null,
-                        type == CALL ? FeatureLevel.LEVEL_4 : FeatureLevel.LEVEL_5);
+                        type == CALL
+                                ? FeatureLevel.LEVEL_4
+                                : type == CALL_5 ? FeatureLevel.LEVEL_5 : FeatureLevel.LEVEL_6);
+            case BEGIN_RELEASE -> new SyncCommand.BeginRelease(in.string(), in.u64(), readPools(in, true));
             case OPEN_POOL, OPEN_POOL_AFTER_LOSS ->
                 new SyncCommand.OpenPoolAwaiting(
                         PoolEntryCodec.read(in),
@@ -82,6 +89,22 @@ public final class SyncCodec {
             case REQUEST_TABLE -> new SyncCommand.RequestTable(in.string(), in.u64());
             default -> new SyncCommand.Waive(in.vint31(), in.string());
         };
+    }
+
+    private static void writePools(ByteWriter out, PoolRanges pools, boolean hasRanges) {
+        ListCodec.write(out, pools.ranges(), (each, range) -> {
+            each.vint31(range.first());
+            if (hasRanges) {
+                each.vint31(range.last());
+            }
+        });
+    }
+
+    private static PoolRanges readPools(ByteReader in, boolean hasRanges) {
+        return new PoolRanges(ListCodec.read(in, 1, each -> {
+            int first = each.vint31();
+            return new PoolRanges.Range(first, hasRanges ? each.vint31() : first);
+        }));
     }
 
     private static SyncCommand.Page readPage(ByteReader in, int type) {

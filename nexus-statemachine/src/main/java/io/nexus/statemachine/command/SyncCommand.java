@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface SyncCommand extends Command.Extension
         permits SyncCommand.Call,
                 SyncCommand.OpenPoolAwaiting,
+                SyncCommand.BeginRelease,
                 SyncCommand.RequestTable,
                 SyncCommand.Waive,
                 ListingStep,
@@ -42,25 +43,32 @@ public sealed interface SyncCommand extends Command.Extension
      * One call of a BNG to one segment. A duplicate is harmless. Returns {@link Outcome.Synchronized}.
      *
      * @param tenant tells apart callers with different scopes, whose gateway ids may be equal; 0 for an unlimited one
-     * @param pools the instances of the caller's pools in the segment
-     * @param featureLevel 4 or 5, as in {@link ClaimCommand.Caller}
+     * @param pools the caller's pools
+     * @param featureLevel 4 or 5, as in {@link ClaimCommand.Caller}, or 6, which allows ranges of several pools
      */
     record Call(
             String gateway,
             long tenant,
             long process,
-            List<Integer> pools,
+            PoolRanges pools,
             @Nullable Page page,
             int featureLevel) implements SyncCommand {
         public Call {
-            pools = List.copyOf(pools);
             if (gateway.isEmpty() || !new Attachment(gateway, "").isPossible()) {
                 throw new IllegalArgumentException("The gateway id of a call is empty or too long");
             }
             boolean needsLevel5 = page != null && !page.outside.equals(Outside.NONE);
-            if (featureLevel != FeatureLevel.LEVEL_5 && (featureLevel != FeatureLevel.LEVEL_4 || needsLevel5)) {
+            int lowest = !pools.isListing()
+                    ? FeatureLevel.LEVEL_6
+                    : needsLevel5 ? FeatureLevel.LEVEL_5 : FeatureLevel.LEVEL_4;
+            if (featureLevel < lowest || featureLevel > FeatureLevel.LEVEL_6) {
                 throw new IllegalArgumentException("This call cannot have feature level " + featureLevel);
             }
+        }
+
+        public Call(
+                String gateway, long tenant, long process, List<Integer> pools, @Nullable Page page, int featureLevel) {
+            this(gateway, tenant, process, PoolRanges.listing(pools), page, featureLevel);
         }
 
         @Override
@@ -154,6 +162,18 @@ public sealed interface SyncCommand extends Command.Extension
         public Details {
             excluded = List.copyOf(excluded);
             skipped = List.copyOf(skipped);
+        }
+    }
+
+    /**
+     * Begins the release of a BNG in these pools. It completes the release in those in which the BNG has at most an idle opt-in,
+     * and returns the others in {@link Outcome.Surveyed}, so that only they need a {@link Command.ReleaseGateway}.
+     */
+    record BeginRelease(String gateway, long tenant, PoolRanges pools) implements SyncCommand {
+
+        @Override
+        public int requiredFeatureLevel() {
+            return FeatureLevel.LEVEL_6;
         }
     }
 

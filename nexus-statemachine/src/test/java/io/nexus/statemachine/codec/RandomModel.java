@@ -11,6 +11,7 @@ import io.nexus.statemachine.command.Envelope;
 import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.command.ListingStep;
 import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.PoolRanges;
 import io.nexus.statemachine.command.Reclaim;
 import io.nexus.statemachine.command.SegmentListingStep;
 import io.nexus.statemachine.command.ShrinkPool;
@@ -104,8 +105,16 @@ public final class RandomModel {
                         .toList());
     }
 
+    private PoolRanges poolRanges() {
+        int first = random.nextInt(100_000);
+        return new PoolRanges(List.of(new PoolRanges.Range(first, first + random.nextInt(100_000))));
+    }
+
     private Command syncCall() {
-        int level = FeatureLevel.LEVEL_4 + random.nextInt(2);
+        if (random.nextInt(4) == 0) {
+            return new SyncCommand.BeginRelease("bng-" + count(), random.nextLong(), poolRanges());
+        }
+        int level = FeatureLevel.LEVEL_4 + random.nextInt(3);
         SyncCommand.Outside outside = level == FeatureLevel.LEVEL_4
                 ? SyncCommand.Outside.NONE
                 : new SyncCommand.Outside(unplacedSessions(), Map.of(count(), count()));
@@ -113,7 +122,7 @@ public final class RandomModel {
                 "bng-" + count(),
                 random.nextLong(),
                 random.nextLong(),
-                List.of(count(), count()),
+                level == FeatureLevel.LEVEL_6 ? poolRanges() : PoolRanges.listing(List.of(count(), count())),
                 maybe(() -> tablePage(outside)),
                 level);
     }

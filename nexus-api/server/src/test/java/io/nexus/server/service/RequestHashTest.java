@@ -27,6 +27,7 @@ import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.Expiry;
 import io.nexus.statemachine.model.Family;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.HoldPolicy;
@@ -117,6 +118,7 @@ class RequestHashTest {
                 "d8853cf3e8f2ad3c");
         check(cluster.allocations.release(release("p"), deadline()), "531d1e74899a71c8");
         check(cluster.allocations.decline(release("p"), deadline()), "3723248eb3ba2de0");
+        cluster.router.featureLevel(FeatureLevel.LEVEL_5); // from level 6, a pool without a lease gets no command
         check(
                 cluster.gateways.release("bng-1", "", REQUEST_ID, 0, deadline()),
                 "692ee059e641cd8f 00000000",

@@ -154,7 +154,15 @@ final class SimulatedCluster implements AutoCloseable {
         leaders.log(entry -> {
             if (entry.envelope().command() instanceof SyncCommand.Call call) {
                 byte[] row = store.segment(entry.segment()).get(new SyncRow.Key(call.gateway(), call.tenant()).ofRow());
-                listener.accept(call, SyncRow.decode(row));
+                // A range of the command may span the pools of other segments, which this call does not reach.
+                List<Integer> own = call.pools().instances().stream()
+                        .filter(instance -> store.segment(entry.segment()).get(RowKeys.pool(instance)) != null)
+                        .boxed()
+                        .toList();
+                listener.accept(
+                        new SyncCommand.Call(
+                                call.gateway(), call.tenant(), call.process(), own, call.page(), call.featureLevel()),
+                        SyncRow.decode(row));
             }
         });
     }

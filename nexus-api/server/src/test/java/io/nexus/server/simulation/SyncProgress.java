@@ -48,7 +48,7 @@ final class SyncProgress implements ApiObserver {
             callers.put(bng, new Caller(call.process(), call.tenant(), loop.now()));
         }
         SyncRow.Table complete = row.complete();
-        for (int pool : call.pools()) {
+        for (int pool : call.pools().instances()) {
             Key key = new Key(bng, pool);
             calls.computeIfAbsent(key, first -> new ArrayList<>()).add(loop.now());
             List<Table> known = tables.computeIfAbsent(key, first -> new ArrayList<>());

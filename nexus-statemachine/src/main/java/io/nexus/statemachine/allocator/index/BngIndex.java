@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,10 +27,15 @@ public final class BngIndex {
     private final Map<Bng, Map<Long, Integer>> sessionsByPath = new HashMap<>(); // never iterated
     private final Map<Bng, IntervalHistogram> intervals = new HashMap<>(); // never iterated
 
-    private final ClaimIndex claims = new ClaimIndex();
+    private final ClaimIndex claims;
     private final RoaringBitmap marked = new RoaringBitmap();
     /** The units that are suspect because of each BNG, or have its mark. */
     private final Map<Bng, RoaringBitmap> doubtful = new HashMap<>();
+
+    /** @param onNewGateway receives the gateway id of each BNG on the API that gets its first claim */
+    public BngIndex(Consumer<String> onNewGateway) {
+        claims = new ClaimIndex(onNewGateway);
+    }
 
     /** True if such a BNG has a session, a mark or a suspect address in the pool. */
     public boolean knows(Predicate<Bng> isMeant) {

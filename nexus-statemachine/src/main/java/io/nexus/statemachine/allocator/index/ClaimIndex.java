@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -22,6 +23,12 @@ public final class ClaimIndex {
 
     private final Map<String, OfBng> bngs = new HashMap<>();
     private final RoaringBitmap irregular = new RoaringBitmap();
+
+    private final Consumer<String> onNewGateway;
+
+    ClaimIndex(Consumer<String> onNewGateway) {
+        this.onNewGateway = onNewGateway;
+    }
 
     private static final class OfBng {
         final RoaringBitmap leases = new RoaringBitmap();
@@ -68,7 +75,10 @@ public final class ClaimIndex {
             if (!isIndexed(claim)) {
                 continue;
             }
-            OfBng bng = bngs.computeIfAbsent(claim.gateway(), key -> new OfBng());
+            OfBng bng = bngs.computeIfAbsent(claim.gateway(), gateway -> {
+                onNewGateway.accept(gateway);
+                return new OfBng();
+            });
             RoaringBitmap units = row instanceof AllocationRow lease
                             && claim.isAt(lease.attachment().gateway())
                     ? bng.leases

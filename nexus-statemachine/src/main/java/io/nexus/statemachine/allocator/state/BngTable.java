@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -44,8 +45,17 @@ public final class BngTable {
     /** The BNGs that were touched since the last {@link #recount}. */
     private final Set<Bng> uncounted = new TreeSet<>();
 
+    private final Consumer<String> onNewGateway;
+
+    /** @param onNewGateway receives the gateway id of each BNG on the API that gets a row */
+    BngTable(Consumer<String> onNewGateway) {
+        this.onNewGateway = onNewGateway;
+    }
+
     void load(BngRow row) {
-        rows.put(row.bng(), row);
+        if (rows.put(row.bng(), row) == null && row.bng().isOnApi()) {
+            onNewGateway.accept(row.bng().name());
+        }
         if (row.alias() != null) {
             withAlias.add(row.bng());
         }

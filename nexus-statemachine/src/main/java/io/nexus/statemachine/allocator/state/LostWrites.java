@@ -27,9 +27,15 @@ public final class LostWrites {
     private LearningRow stored = NONE;
     private LearningRow row = NONE;
 
+    private final Runnable onChange;
+
+    LostWrites(Runnable onChange) {
+        this.onChange = onChange;
+    }
+
     void load(LearningRow loaded) {
         stored = loaded;
-        row = loaded;
+        set(loaded);
     }
 
     public LearningRow row() {
@@ -38,6 +44,7 @@ public final class LostWrites {
 
     public void set(LearningRow next) {
         row = next;
+        onChange.run();
     }
 
     public boolean isLearning() {

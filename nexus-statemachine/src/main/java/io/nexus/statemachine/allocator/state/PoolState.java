@@ -55,16 +55,17 @@ public final class PoolState {
     private final ReservationIndex reservations = new ReservationIndex();
     private final RoaringBitmap reserved = new RoaringBitmap();
     private final GatewayIdIndex gatewayIds = new GatewayIdIndex();
-    private final BngIndex bngs = new BngIndex();
+    private final BngIndex bngs = new BngIndex(this::onUse);
     private final ProvisionedIndex provisioned = new ProvisionedIndex();
-    private final BngTable bngTable = new BngTable();
+    private final BngTable bngTable = new BngTable(this::onUse);
     private final WidePrefixIndex widePrefixes = new WidePrefixIndex(holds::stopSkipping);
     private final BlockTable blocks = new BlockTable();
-    private final LostWrites lostWrites = new LostWrites();
+    private final LostWrites lostWrites = new LostWrites(this::onChanged);
     private final OptedInBngs optedIn = new OptedInBngs();
     private final ReuseWaitIndex waits = new ReuseWaitIndex();
     private final Map<Long, Integer> collisions = new HashMap<>(); // rows by unit; never iterated
     private AwaitedTablesRow awaitedTables = AwaitedTablesRow.NONE;
+    private @Nullable SyncPoolIndex syncIndex;
     private long allocated;
     private boolean sealed;
     private int floor;
@@ -113,6 +114,24 @@ public final class PoolState {
         holds.copyTo(blocks.index());
     }
 
+    /** Keeps the segment's index current from now on. */
+    void reportTo(SyncPoolIndex index) {
+        syncIndex = index;
+        onChanged();
+    }
+
+    private void onChanged() {
+        if (syncIndex != null) {
+            syncIndex.onPoolChanged();
+        }
+    }
+
+    private void onUse(String gateway) {
+        if (syncIndex != null) {
+            syncIndex.onUse(instance(), gateway);
+        }
+    }
+
     public int instance() {
         return entry.instance();
     }
@@ -132,6 +151,7 @@ public final class PoolState {
     public void seal() {
         Invariant.check(!sealed && allocated() == 0, "pool %d cannot be sealed", instance());
         sealed = true;
+        onChanged();
         blocks.clear();
         holds.copyTo(blocks.index());
     }
@@ -214,6 +234,7 @@ public final class PoolState {
 
     public void awaitTables(AwaitedTablesRow row) {
         awaitedTables = row;
+        onChanged();
     }
 
     public OptedInBngs optedIn() {
@@ -525,6 +546,11 @@ public final class PoolState {
 
     void setRestoring(boolean isRestoring) { // during a restore, the backup's crossed threshold stays
         restoring = isRestoring;
+        onChanged();
+    }
+
+    boolean isRestoring() {
+        return restoring;
     }
 
     /** Updates the crossed utilization threshold at the end of a batch. */

@@ -130,8 +130,11 @@ public final class RecoveryProgress {
 
     /** Why a command that needs all of the pool's leases has to wait; null if it need not. */
     public @Nullable Rejected rejectionForPool(int instance) {
-        RecoveryRow now = row;
-        return now == null || now.settled() ? restoreProgress.rejectionForPool(instance) : recovering();
+        return rejectsAllPools() ? recovering() : restoreProgress.rejectionForPool(instance);
+    }
+
+    public boolean rejectsAllPools() {
+        return row != null && !row.settled();
     }
 
     private static Rejected recovering() {

@@ -44,6 +44,7 @@ public final class SegmentState {
     public final ExpiryIndex expiry = new ExpiryIndex();
     public final ExpiryGuard guard = new ExpiryGuard(pools, expiry);
     public final CrowdedNames crowds = new CrowdedNames(pools);
+    public final SyncPoolIndex syncPools = new SyncPoolIndex(pools);
     public final IdleOptIns idleOptIns = new IdleOptIns();
     public final TableFailures tableFailures = new TableFailures();
     public final RecentCommands recent = new RecentCommands();
@@ -66,6 +67,7 @@ public final class SegmentState {
 
     public void clear() {
         pools.clear();
+        syncPools.clear();
         expiry.clear();
         guard.clear();
         guard.clockSteps().load(null);
@@ -94,7 +96,7 @@ public final class SegmentState {
         switch (RowKeys.kind(key)) {
             case RowKeys.POOL -> {
                 PoolRow row = PoolRow.decode(value);
-                pools.put(row.entry().instance(), new PoolState(row.entry(), row.sealed()));
+                add(new PoolState(row.entry(), row.sealed()));
                 setHistoryRetention(row.entry());
             }
             case RowKeys.COUNTERS -> poolOf(key).load(CountersRow.decode(value));
@@ -143,6 +145,11 @@ public final class SegmentState {
             case RowKeys.BRANCHES -> BranchesRow.decode(value); // only validated; readers use this row
             default -> Invariant.check(false, "a row has unknown kind %d in segment %d", RowKeys.kind(key), segment);
         }
+    }
+
+    public void add(PoolState pool) {
+        pools.put(pool.instance(), pool);
+        pool.reportTo(syncPools);
     }
 
     public void setHistoryRetention(PoolEntry pool) {

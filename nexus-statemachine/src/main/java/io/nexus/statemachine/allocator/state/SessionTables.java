@@ -76,6 +76,23 @@ public record SessionTables(BatchTransaction transaction, RowOverlay rows, IdleO
         return optOut(pool, filter(all(pool), isMeant));
     }
 
+    /** Ends these idle opt-ins in many pools at once, and so writes each of their rows only once. */
+    public void optOutIdle(List<PoolState> pools, Predicate<OptInRow> isMeant) {
+        RoaringBitmap instances = RoaringBitmap.bitmapOf(
+                pools.stream().mapToInt(PoolState::instance).toArray());
+        for (IdleOptInsRow row : idle.all()) {
+            put(new IdleOptInsRow(
+                    row.label(),
+                    row.groups().stream()
+                            .map(group -> isMeant.test(group.optIn())
+                                    ? new IdleOptInsRow.Group(
+                                            group.optIn(), RoaringBitmap.andNot(group.pools(), instances))
+                                    : group)
+                            .toList()));
+        }
+        pools.forEach(transaction.waits()::endProven);
+    }
+
     private boolean optOut(PoolState pool, List<OptInRow> meant) {
         meant.forEach(row -> remove(pool, row.label()));
         if (!meant.isEmpty()) {

@@ -14,6 +14,7 @@ import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.allocator.state.Rejections;
 import io.nexus.statemachine.allocator.state.RowOverlay;
 import io.nexus.statemachine.allocator.state.SegmentState;
+import io.nexus.statemachine.allocator.state.SyncPoolIndex;
 import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ListingStep;
@@ -115,6 +116,7 @@ public final class SyncHandler {
                                     > (hasClaims(row) ? patienceMillis : silenceMillis)
                             || isUnneeded(row))) {
                 rows.remove(row);
+                state.syncPools.forget(row.key().gateway());
             }
         }
         for (PoolState pool : state.pools.values()) {
@@ -135,7 +137,7 @@ public final class SyncHandler {
 
     private boolean hasClaims(SyncRow row) {
         return any(
-                state.pools.values(),
+                state.syncPools.usedBy(row.key().gateway()),
                 pool -> pool.bngs().claims().contains(row.key().gateway()));
     }
 
@@ -181,13 +183,7 @@ public final class SyncHandler {
         requestTable(release.gateway(), tenant);
         PoolState pool = state.pools.get(release.instance());
         if (pool != null && release.isOfEverything()) {
-            parts.awaited.stopAwaiting(pool, each -> each.bng().gateway().equals(release.gateway()));
-            transaction
-                    .tables()
-                    .optOut(
-                            pool,
-                            row -> row.isCalled(release.gateway())
-                                    && !(transaction.rules().withholdsWithoutProof() && row.hasRecentTable(now)));
+            new BngReleaseEffects(state, parts, release.gateway()).stopWaiting(pool);
         }
     }
 
@@ -213,6 +209,10 @@ public final class SyncHandler {
         } else if (command instanceof SegmentListingStep step) {
             return new SegmentListingHandler(state, transaction.tables())
                     .apply(step, token(ListingStep.epoch(SegmentListingStep.ALL_POOLS, step.label())));
+        } else if (command instanceof SyncCommand.BeginRelease release) {
+            requestTable(release.gateway(), release.tenant());
+            return new Outcome.Surveyed(
+                    token(0), new BngReleaseEffects(state, parts, release.gateway()).begin(release.pools()), false);
         } else if (command instanceof SyncCommand.Waive waive) {
             PoolState pool = state.pools.get(waive.instance());
             if (pool == null) {
@@ -265,16 +265,14 @@ public final class SyncHandler {
             return Rejections.invalid(
                     "gateway_id", "is new, and the limit of " + BNGS_MAX + " BNGs that synchronize has been reached");
         }
-        List<PoolState> pools = call.pools().stream()
-                .sorted()
-                .distinct()
-                .map(state.pools::get)
-                .filter(pool ->
-                        pool != null && !pool.isSealed() && state.recovery.rejectionForPool(pool.instance()) == null)
-                .toList();
+        RoaringBitmap reached =
+                state.recovery.rejectsAllPools() ? new RoaringBitmap() : state.syncPools.open(call.pools());
         Namesakes namesakes = Namesakes.of(key, rows.named(call.gateway()));
         SyncRow called = called(key, call.process(), commandId);
-        rows.put(transaction.rules().checksTables() ? reaching(called, pools, namesakes) : called);
+        boolean isRoutine = isRoutine(call, called, namesakes, reached);
+        List<PoolState> pools =
+                isRoutine ? state.syncPools.relevantTo(call.gateway(), reached) : state.syncPools.statesOf(reached);
+        rows.put(transaction.rules().checksTables() && !isRoutine ? reaching(called, pools, namesakes) : called);
         SyncCommand.Page page = call.page();
         ListedSessions listed = new ListedSessions(context, key, commandId);
         TableReceiver receiver = new TableReceiver(parts, namesakes, pools);
@@ -324,6 +322,20 @@ public final class SyncHandler {
                 asks ? open.asked() : List.of(),
                 listed.conflicts(),
                 transaction.rules().checksTables() ? listed.details(request == TableSchedule.Request.LATER) : null);
+    }
+
+    /**
+     * True if the call can neither change nor depend on a pool other than those of {@link SyncPoolIndex#relevantTo}. A page, a sweep, a
+     * namesake and a further pool each concern pools in which the BNG has nothing.
+     */
+    private boolean isRoutine(SyncCommand.Call call, SyncRow row, Namesakes namesakes, RoaringBitmap reached) {
+        Phase phase = row.current().phase();
+        return transaction.rules().checksTables()
+                && call.page() == null
+                && phase != Phase.OPTING_IN
+                && phase != Phase.SWEEPING
+                && namesakes.others().isEmpty()
+                && reached.equals(row.checks().pools());
     }
 
     /** Returns the BNG's row after a call. The first call, and the first after a restart or an outage, make a table due. */

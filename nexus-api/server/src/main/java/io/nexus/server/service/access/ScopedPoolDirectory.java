@@ -4,6 +4,7 @@ import io.nexus.server.service.directory.AllocationRateTracker;
 import io.nexus.server.service.directory.BngLink;
 import io.nexus.server.service.directory.PoolDirectory;
 import io.nexus.server.service.directory.PoolForecast;
+import io.nexus.server.service.directory.PoolSet;
 import io.nexus.server.service.directory.UnitCounts;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Bng;
@@ -22,8 +23,10 @@ import io.nexus.statemachine.rows.TableFailureRow;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A view of the pool directory in which the pools outside a scope do not exist. Thread-safe; never blocks. */
@@ -62,7 +65,16 @@ record ScopedPoolDirectory(PoolDirectory directory, Scope scope) implements Pool
 
     @Override
     public List<PoolEntry> all() {
-        return directory.all().stream().filter(scope::allowsPool).toList();
+        PoolSet own = Objects.requireNonNull(scope.poolSet());
+        if (own.ids().isEmpty() && own.spaces().size() == 1) { // the usual scope of a tenant needs no copy
+            return directory.inSpace(own.spaces().iterator().next());
+        }
+        Map<String, PoolEntry> byId = new TreeMap<>();
+        Stream.concat(
+                        own.spaces().stream().flatMap(space -> directory.inSpace(space).stream()),
+                        own.ids().stream().map(this::byId).filter(Objects::nonNull))
+                .forEach(pool -> byId.put(pool.spec().id(), pool));
+        return List.copyOf(byId.values());
     }
 
     @Override

@@ -8,18 +8,23 @@ import io.nexus.cluster.error.Problems;
 import io.nexus.cluster.raft.CommandRouter;
 import io.nexus.crdt.Token;
 import io.nexus.server.service.Idempotency;
+import io.nexus.server.service.Outcomes;
 import io.nexus.server.service.RequestValidator;
 import io.nexus.server.service.Requests;
 import io.nexus.server.service.access.CallContext;
+import io.nexus.server.service.access.Scope;
+import io.nexus.server.service.bng.BngLookup;
 import io.nexus.server.service.bng.BngStatus;
-import io.nexus.server.service.bng.BngSurvey;
+import io.nexus.server.service.directory.SegmentPools;
 import io.nexus.server.service.pool.PoolCommands;
 import io.nexus.server.service.read.ReplicaFreshness;
 import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Command.ReleaseGateway;
+import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.ReleasedPart;
 import io.nexus.statemachine.command.SessionCommand;
+import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.GroupEntry;
@@ -33,19 +38,21 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Releases the allocations that were made through one BNG. A full release is one command per pool, so it is atomic
- * within a pool but not across pools. Thread-safe; never blocks. Futures fail with a {@code ProblemException}.
+ * Releases the allocations that were made through one BNG. A full release is one command for each pool in which the
+ * BNG has something, so it is atomic within a pool but not across pools. Thread-safe; never blocks. Futures fail with a {@code ProblemException}.
  */
 public final class BngReleaseService {
     /** The number of pools that one call releases concurrently in a segment, or in a pool group. */
     private static final int IN_FLIGHT_MAX = 16;
 
+    private final CommandRouter router;
     private final TargetPins pins;
     private final PoolCommands commands;
     private final InstantSource clock;
@@ -54,6 +61,7 @@ public final class BngReleaseService {
     /** @param clock the lease clock */
     public BngReleaseService(CommandRouter router, ReplicaFreshness replicas, InstantSource clock) {
 
+        this.router = router;
         this.replicas = replicas;
         this.clock = clock;
         this.pins = new TargetPins(router);
@@ -160,7 +168,8 @@ public final class BngReleaseService {
         Set<Bng> silent = new HashSet<>();
         Set<BngStatus> named = new HashSet<>();
         List<BngStatus> reporting = new ArrayList<>();
-        for (BngStatus bng : BngSurvey.of(List.copyOf(context.directory().all()), context.directory(), Map.of(), now)) {
+        Predicate<Bng> isMeant = identity -> identity.hasLabel(bngId) || labelsItsLeases(identity, bngId);
+        for (BngStatus bng : BngLookup.find(isMeant, context.directory(), Map.of(), List.of(), Scope.ALL, now)) {
             if (!poolId.isEmpty()
                     && bng.pools().stream()
                             .noneMatch(
@@ -303,16 +312,47 @@ public final class BngReleaseService {
 
         /** Processes the segments independently, so that a segment without a leader delays no other. */
         CompletableFuture<Released> releaseInAllPools(long instanceMax) {
-            Map<Integer, List<String>> bySegment = context.directory().all().stream()
+            List<PoolEntry> all = context.directory().all().stream()
                     .filter(pool -> pool.instance() <= instanceMax)
-                    .collect(Collectors.groupingBy(
-                            PoolEntry::segment,
-                            TreeMap::new,
-                            Collectors.mapping(pool -> pool.spec().id(), Collectors.toList())));
-            return awaitAll(bySegment.values().stream()
-                            .map(this::releaseInPools)
+                    .toList();
+            SegmentPools pools = SegmentPools.of(all);
+            return awaitAll(pools.segments().stream()
+                            .map(segment -> poolsToVisit(segment, pools)
+                                    .thenCompose(instances -> releaseInPools(all.stream()
+                                            .filter(pool -> instances.contains(pool.instance()))
+                                            .map(pool -> pool.spec().id())
+                                            .toList())))
                             .toList())
                     .thenApply(BngReleaseService::released);
+        }
+
+        /**
+         * Returns the instances of the segment's pools in which the BNG has something; below feature level 6, those of all its pools. A
+         * retry gets those of the first attempt, because no other pool would recognize it as a retry.
+         */
+        private CompletableFuture<RoaringBitmap> poolsToVisit(int segment, SegmentPools pools) {
+            RoaringBitmap all = pools.in(segment, FeatureLevel.LEVEL_5).instances();
+            if (router.featureLevel() < FeatureLevel.LEVEL_6) {
+                return CompletableFuture.completedFuture(all);
+            }
+            Command begin = new SyncCommand.BeginRelease(
+                    bngId, context.scope().tenant(), pools.in(segment, FeatureLevel.LEVEL_6));
+            long pinId = context.ids().of("used pools of gateway release", bngId, idempotency.requestId());
+            return router.submit(segment, context.ids().next(), begin, context)
+                    .thenCompose(result -> {
+                        Stream<Integer> withSilentSessions = silent.stream()
+                                .flatMap(bng -> context.directory().poolsOf(bng).keySet().stream())
+                                .filter(all::contains);
+                        List<Long> used = Stream.concat(
+                                        ((Outcome.Surveyed) Outcomes.accepted(result)).used().stream(),
+                                        withSilentSessions)
+                                .distinct()
+                                .map(Long::valueOf)
+                                .toList();
+                        return pins.pin(segment, pinId, idempotency, used, context);
+                    })
+                    .thenApply(first -> RoaringBitmap.bitmapOf(
+                            first.stream().mapToInt(Long::intValue).toArray()));
         }
 
         /** Processes the pools in batches. A failure in one batch does not stop the later ones. */

@@ -23,11 +23,11 @@ import java.util.function.Predicate;
  * Finds the BNGs with one name or address. It gives {@link BngSurvey} only the rows that can affect the result, so that the cost depends
  * on the pools of those BNGs and on the number of identities, but not on the rows of other BNGs.
  */
-final class BngLookup {
+public final class BngLookup {
     private BngLookup() {}
 
     /** Returns what {@link BngSurvey#matching} would return for all pools. */
-    static List<BngStatus> find(
+    public static List<BngStatus> find(
             Predicate<Bng> filter,
             PoolDirectory directory,
             Map<Integer, ReadPosition> positions,

@@ -66,6 +66,11 @@ public interface PoolDirectory {
     /** Returns all pools of the catalogue, ordered by id. */
     List<PoolEntry> all();
 
+    /** Returns the pools of one address space, in the order of {@link #all}. */
+    default List<PoolEntry> inSpace(String space) {
+        return all().stream().filter(pool -> pool.spec().space().equals(space)).toList();
+    }
+
     /** Returns whether the cluster has no pool at all, whatever the caller's scope. */
     default boolean isClusterEmpty() {
         return all().isEmpty();

@@ -2,6 +2,8 @@ package io.nexus.server.service.directory;
 
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
+import com.google.common.base.Supplier;
+import com.google.common.base.Suppliers;
 import io.nexus.cluster.replication.FeedListener;
 import io.nexus.crdt.RowChange;
 import io.nexus.crdt.Step;
@@ -109,6 +111,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     private final AllocationRateTracker allocationRates = new AllocationRateTracker(System::nanoTime);
     private volatile CrossingListener crossingListener = (pool, from, to, usage) -> {};
     private volatile InstantSource clock = InstantSource.system();
+    private volatile PoolLists lists = new PoolLists();
 
     /**
      * Creates an empty directory; {@link #start} loads it.
@@ -139,6 +142,13 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     /** Replaces the system clock with the lease clock, which the node creates after this directory. */
     public void useClock(InstantSource leaseClock) {
         clock = leaseClock;
+    }
+
+    /** Copies of the catalogue, which are made on first use and serve until its next change, because most calls need one. */
+    private final class PoolLists {
+        final Supplier<List<PoolEntry>> all = Suppliers.memoize(() -> List.copyOf(sortedById.values()));
+        final Supplier<Map<String, List<PoolEntry>>> bySpace = Suppliers.memoize(() -> all.get().stream()
+                .collect(Collectors.groupingBy(pool -> pool.spec().space(), Collectors.toUnmodifiableList())));
     }
 
     private record OpenedPool(PoolEntry pool, boolean sealed, long size) {}
@@ -192,7 +202,12 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
 
     @Override
     public List<PoolEntry> all() {
-        return List.copyOf(sortedById.values());
+        return lists.all.get();
+    }
+
+    @Override
+    public List<PoolEntry> inSpace(String space) {
+        return lists.bySpace.get().getOrDefault(space, List.of());
     }
 
     @Override
@@ -542,6 +557,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
             byId.put(pool.spec().id(), pool);
             sortedById.put(pool.spec().id(), pool);
         }
+        lists = new PoolLists();
         reindex(instance);
     }
 

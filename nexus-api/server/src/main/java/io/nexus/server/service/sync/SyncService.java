@@ -13,6 +13,7 @@ import io.nexus.server.service.RequestValidator;
 import io.nexus.server.service.access.CallContext;
 import io.nexus.server.service.allocation.ReclaimConflicts;
 import io.nexus.server.service.bng.RefusedPageLog;
+import io.nexus.server.service.directory.SegmentPools;
 import io.nexus.server.service.read.ReplicaFreshness;
 import io.nexus.statemachine.codec.CommandCodec;
 import io.nexus.statemachine.command.Outcome;
@@ -26,7 +27,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -83,26 +83,21 @@ public final class SyncService {
                             required("process_id", request.getProcessId()).getBytes(StandardCharsets.UTF_8),
                             new byte[0])
                     .lo();
-            Map<String, PoolEntry> pools = new HashMap<>();
-            Map<Integer, List<Integer>> instances = new TreeMap<>();
-            for (PoolEntry pool : context.directory().all()) {
-                pools.put(pool.spec().id(), pool);
-                instances
-                        .computeIfAbsent(pool.segment(), segment -> new ArrayList<>())
-                        .add(pool.instance());
-            }
+            List<PoolEntry> all = context.directory().all();
+            SegmentPools pools = SegmentPools.of(all);
+            int level = Math.max(FeatureLevel.LEVEL_5, Math.min(FeatureLevel.LEVEL_6, router.featureLevel()));
             TablePageSpec page =
-                    request.hasTable() ? new TablePageSpec(request.getTable(), gateway, pools, context) : null;
+                    request.hasTable() ? new TablePageSpec(request.getTable(), gateway, all, context) : null;
             CallContext step = context.withDeadline(Futures.partialDeadline(context.deadlineNanos(), 2))
                     .deferredBy(page == null ? GATHERING_NANOS : 0);
             Map<Integer, SyncCommand.Call> commands = new TreeMap<>();
-            instances.forEach((segment, ofSegment) -> {
+            pools.segments().forEach(segment -> {
                 SyncCommand.Page part = page == null ? null : page.partOf(segment);
                 if (page == null || part != null) { // a segment that is down does not slow every page
                     commands.put(
                             segment,
                             new SyncCommand.Call(
-                                    gateway, context.scope().tenant(), process, ofSegment, part, FeatureLevel.LEVEL_5));
+                                    gateway, context.scope().tenant(), process, pools.in(segment, level), part, level));
                 }
             });
             commands.values().forEach(SyncService::requireFits);
@@ -140,9 +135,7 @@ public final class SyncService {
             requireReady(context);
             SyncCommand command = new SyncCommand.RequestTable(
                     required("gateway_id", gateway), context.scope().tenant());
-            return Futures.all(context.directory().all().stream()
-                            .map(PoolEntry::segment)
-                            .distinct()
+            return Futures.all(SegmentPools.of(context.directory().all()).segments().stream()
                             .map(segment -> router.submit(segment, context.ids().next(), command, context)
                                     .thenApply(result -> ((Outcome.Accepted) Outcomes.accepted(result)).count() > 0))
                             .toList())

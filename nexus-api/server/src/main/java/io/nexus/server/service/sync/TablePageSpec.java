@@ -48,11 +48,11 @@ final class TablePageSpec {
     /**
      * Throws a {@code ProblemException} for the first invalid field.
      *
-     * @param pools the caller's pools by their ids
+     * @param all the caller's pools
      */
-    TablePageSpec(TablePage page, String gateway, Map<String, PoolEntry> pools, CallContext context) {
+    TablePageSpec(TablePage page, String gateway, List<PoolEntry> all, CallContext context) {
         this.page = page;
-        this.pools = pools;
+        this.pools = all.stream().collect(Collectors.toMap(pool -> pool.spec().id(), pool -> pool));
         pools.values().forEach(pool -> spaces.add(pool.spec().space()));
         this.token = SyncToken.parse("table.token", page.getToken());
         requireAtMost("number", Integer.toUnsignedLong(page.getNumber()), SyncCommand.PAGES_MAX - 1);

@@ -301,7 +301,10 @@ class ReuseRuleTest extends RadiusHttpTestBase {
         ann.stop();
         switch (how) {
             case "opt-out" -> step(begin("bng-1"), "OPT_OUT");
-            case "release" -> http.post("/api/v1/gateways/bng-1/release", "{}");
+            case "release" -> {
+                pass(1, 3_600); // the release of a BNG whose tables still arrive does not end the wait for them
+                http.post("/api/v1/gateways/bng-1/release", "{}");
+            }
             default -> pass(1, 7 * 86_400 + 1);
         }
 

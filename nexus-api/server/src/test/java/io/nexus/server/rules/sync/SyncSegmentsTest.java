@@ -12,6 +12,7 @@ import io.nexus.statemachine.model.Reason;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -60,11 +61,9 @@ final class SyncSegmentsTest {
     @CsvSource({"OVERLOADED, OVERLOADED", "OUTCOME_UNKNOWN, OUTCOME_UNKNOWN", "NO_LEADER, OK"})
     void pageThatOneSegmentMisses_hasToBeRetried_unlessThatSegmentHasNoLeader(Reason failure, String expected) {
         TablePage.Builder page = bng.newTable().setLast(true);
-        int instance = node.entry().instance();
+        AtomicBoolean isFirstSegment = new AtomicBoolean(true);
         node.cluster.router.fail(
-                command ->
-                        command instanceof SyncCommand.Call call && call.pools().contains(instance),
-                failure);
+                command -> command instanceof SyncCommand.Call && isFirstSegment.getAndSet(false), failure);
 
         assertThat(ClaimFixture.result(() -> bng.send(page))).isEqualTo(expected);
     }
