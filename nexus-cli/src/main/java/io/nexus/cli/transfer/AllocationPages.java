@@ -26,9 +26,26 @@ public final class AllocationPages {
      * @return the last page that was read, which carries its position and staleness
      */
     public ListAllocationsResponse forEach(ListAllocationsRequest filter, long limit, Consumer<Allocation> visitor) {
-        ListAllocationsRequest.Builder request =
-                filter.toBuilder().setPageSize(limit == 0 ? PAGE_SIZE : (int) Math.min(PAGE_SIZE, limit));
-        CompletableFuture<ListAllocationsResponse> pending = fetch(request);
+        return forEach(filter, limit, fetch(firstRequest(filter, limit)), visitor);
+    }
+
+    /** Starts to read all matching allocations, for a later {@link #forEach} without a limit. */
+    public CompletableFuture<ListAllocationsResponse> firstPage(ListAllocationsRequest filter) {
+        return fetch(firstRequest(filter, 0));
+    }
+
+    private static ListAllocationsRequest.Builder firstRequest(ListAllocationsRequest filter, long limit) {
+        return filter.toBuilder().setPageSize(limit == 0 ? PAGE_SIZE : (int) Math.min(PAGE_SIZE, limit));
+    }
+
+    /** Goes on from a first page that is already under way. */
+    public ListAllocationsResponse forEach(
+            ListAllocationsRequest filter,
+            long limit,
+            CompletableFuture<ListAllocationsResponse> firstPage,
+            Consumer<Allocation> visitor) {
+        ListAllocationsRequest.Builder request = firstRequest(filter, limit);
+        CompletableFuture<ListAllocationsResponse> pending = firstPage;
         long visited = 0;
         while (true) {
             ListAllocationsResponse page = Responses.await(pending);

@@ -5,9 +5,11 @@ import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.AsOf;
 import io.nexus.api.v1.Block;
 import io.nexus.api.v1.ListAllocationsRequest;
+import io.nexus.api.v1.ListAllocationsResponse;
 import io.nexus.api.v1.ListBlocksRequest;
 import io.nexus.api.v1.ListBlocksResponse;
 import io.nexus.api.v1.ListPoolsResponse;
+import io.nexus.api.v1.ListReservationsResponse;
 import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.Reservation;
 import io.nexus.cli.apply.ConfigExport;
@@ -26,6 +28,7 @@ import io.nexus.cli.transfer.ExportWriter;
 import io.nexus.cli.transfer.export.LeaseExport;
 import io.nexus.cli.transfer.export.LeaseFormat;
 import io.nexus.cli.transfer.export.RadippoolFormat;
+import io.nexus.cli.transfer.export.ReadAhead;
 import io.nexus.cli.transfer.export.ReportedSessions;
 import io.nexus.cli.transfer.export.SuspectLeases;
 import java.io.IOException;
@@ -41,6 +44,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -158,7 +162,7 @@ public final class ExportCommand implements Callable<Integer> {
                 writeOutput(new ConfigExport(client, pools.isEmpty() ? null : ids, this::requireFresh)::write);
                 return 0;
             }
-            ClusterSource source = new ClusterSource(client);
+            ClusterSource source = new ClusterSource(client, selected);
             if (leaseFormat != null) {
                 if (leaseFormat instanceof RadippoolFormat table) {
                     table.use(ReportedSessions.read(client, selected));
@@ -240,13 +244,42 @@ public final class ExportCommand implements Callable<Integer> {
         }
     }
 
+    /** A pool in another state is asked in any case, so that the export fails if its leases are still being restored. */
+    private static boolean mayHaveAllocations(Pool pool) {
+        return !pool.getState().equals("ACTIVE")
+                || pool.getAllocated()
+                                + pool.getSuspect()
+                                + pool.getResting()
+                                + pool.getAddresses().getWithheld()
+                        > 0;
+    }
+
+    private static List<String> idsOf(Stream<Pool> pools) {
+        return pools.map(pool -> pool.getSpec().getId()).toList();
+    }
+
     /** Reads the contents of pools from the cluster. */
     private final class ClusterSource implements LeaseExport.Source {
         private final NexusClient client;
+        private final Set<String> usedPools;
+        private final ReadAhead<ListReservationsResponse> reservations;
+        private final ReadAhead<ListAllocationsResponse> firstPages;
         private long suspectAddresses;
 
-        ClusterSource(NexusClient client) {
+        ClusterSource(NexusClient client, List<Pool> selected) {
             this.client = client;
+            List<String> used = idsOf(selected.stream().filter(ExportCommand::mayHaveAllocations));
+            this.usedPools = Set.copyOf(used);
+            // The counts of a pool leave out the reservations of excluded addresses, so no pool can be skipped here.
+            this.reservations = new ReadAhead<>(idsOf(selected.stream()), client.reservations()::list);
+            this.firstPages = new ReadAhead<>(used, id -> new AllocationPages(client).firstPage(allocationsOf(id)));
+        }
+
+        private ListAllocationsRequest allocationsOf(String poolId) {
+            return ListAllocationsRequest.newBuilder()
+                    .setPoolId(poolId)
+                    .setIncludeSuspect(!omitsSuspect)
+                    .build();
         }
 
         List<Block> boundBlocks(String poolId) {
@@ -260,18 +293,19 @@ public final class ExportCommand implements Callable<Integer> {
 
         @Override
         public List<Reservation> reservations(String poolId) {
-            return Responses.await(client.reservations().list(poolId)).getReservationsList();
+            return Responses.await(reservations.take(poolId)).getReservationsList();
         }
 
         @Override
         public void forEachAllocation(String poolId, Consumer<Allocation> visitor) {
-            ListAllocationsRequest all = ListAllocationsRequest.newBuilder()
-                    .setPoolId(poolId)
-                    .setIncludeSuspect(!omitsSuspect)
-                    .build();
+            if (!usedPools.contains(poolId)) {
+                return;
+            }
             SuspectLeases rows =
                     new SuspectLeases(row -> visitor.accept(LeaseExport.withKeptLeaseExtended(row, Instant.now())));
-            requireFresh(new AllocationPages(client).forEach(all, 0, rows::add).getAsOfList());
+            requireFresh(new AllocationPages(client)
+                    .forEach(allocationsOf(poolId), 0, firstPages.take(poolId), rows::add)
+                    .getAsOfList());
             suspectAddresses += rows.finish();
         }
     }
