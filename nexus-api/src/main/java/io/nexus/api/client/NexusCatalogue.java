@@ -67,9 +67,10 @@ public final class NexusCatalogue {
         return listGroups(ListGroupsRequest.getDefaultInstance());
     }
 
-    /** Lists the pool groups, at the consistency that the request specifies. */
+    /** Lists the pool groups, at the consistency that the request specifies. Unless the request names a page, it reads all pages. */
     public CompletableFuture<ListGroupsResponse> listGroups(ListGroupsRequest request) {
-        return client.read(GroupServiceGrpc.getListGroupsMethod(), request);
+        return new PagedRead<>(client, GroupServiceGrpc.getListGroupsMethod())
+                .all(request, PagedRead.CATALOGUE_PAGE_SIZE);
     }
 
     /** Replaces a group's list of pools. Subscribers keep their allocations, including those in removed pools. */
@@ -114,9 +115,9 @@ public final class NexusCatalogue {
         return listIsps(ListIspsRequest.getDefaultInstance());
     }
 
-    /** Lists the ISP configurations, at the consistency that the request specifies. */
+    /** Lists the ISP configurations, at the consistency that the request specifies. Unless the request names a page, it reads all pages. */
     public CompletableFuture<ListIspsResponse> listIsps(ListIspsRequest request) {
-        return client.read(IspServiceGrpc.getListIspsMethod(), request);
+        return new PagedRead<>(client, IspServiceGrpc.getListIspsMethod()).all(request, PagedRead.CATALOGUE_PAGE_SIZE);
     }
 
     /** Deletes an ISP configuration, but not its pools. Succeeds if the ISP does not exist. */

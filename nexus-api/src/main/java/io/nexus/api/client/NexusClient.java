@@ -297,9 +297,9 @@ public final class NexusClient implements AutoCloseable {
         return listPools(ListPoolsRequest.newBuilder().setSpace(space).build());
     }
 
-    /** Lists pools, at the consistency that the request specifies. */
+    /** Lists pools, at the consistency that the request specifies. Unless the request names a page, it reads all pages. */
     public CompletableFuture<ListPoolsResponse> listPools(ListPoolsRequest request) {
-        return read(PoolServiceGrpc.getListPoolsMethod(), request);
+        return new PagedRead<>(this, PoolServiceGrpc.getListPoolsMethod()).all(request, PagedRead.CATALOGUE_PAGE_SIZE);
     }
 
     /** Deletes a pool that has no allocations. The client does not retry after an unknown outcome. */

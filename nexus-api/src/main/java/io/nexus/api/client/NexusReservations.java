@@ -40,8 +40,8 @@ public final class NexusReservations {
         return list(ListReservationsRequest.newBuilder().setPoolId(poolId).build());
     }
 
-    /** Like {@link #list(String)}, with all request fields. */
+    /** Like {@link #list(String)}, with all request fields. Unless the request names a page, it reads all pages. */
     public CompletableFuture<ListReservationsResponse> list(ListReservationsRequest request) {
-        return client.read(PoolServiceGrpc.getListReservationsMethod(), request);
+        return new PagedRead<>(client, PoolServiceGrpc.getListReservationsMethod()).all(request, 1_000);
     }
 }

@@ -634,6 +634,8 @@ paths:
       summary: List pools
       parameters:
         - {name: space, in: query, schema: {type: string}, description: Return only pools in this address space.}
+        - $ref: '#/components/parameters/OptionalPageSize'
+        - $ref: '#/components/parameters/PageToken'
         - $ref: '#/components/parameters/Token'
         - $ref: '#/components/parameters/MaxStaleness'
         - $ref: '#/components/parameters/FromLeader'
@@ -1026,6 +1028,8 @@ paths:
       tags: [groups]
       summary: List pool groups
       parameters:
+        - $ref: '#/components/parameters/OptionalPageSize'
+        - $ref: '#/components/parameters/PageToken'
         - $ref: '#/components/parameters/Token'
         - $ref: '#/components/parameters/MaxStaleness'
         - $ref: '#/components/parameters/FromLeader'
@@ -1158,6 +1162,8 @@ paths:
       tags: [isps]
       summary: List ISP configurations
       parameters:
+        - $ref: '#/components/parameters/OptionalPageSize'
+        - $ref: '#/components/parameters/PageToken'
         - $ref: '#/components/parameters/Token'
         - $ref: '#/components/parameters/MaxStaleness'
         - $ref: '#/components/parameters/FromLeader'
@@ -2310,6 +2316,11 @@ components:
       in: query
       schema: {type: integer}
       description: Page size from 1 to 1000. Defaults to 100.
+    OptionalPageSize:
+      name: page_size
+      in: query
+      schema: {type: integer}
+      description: Page size from 1 to 1000, in id order. Without it, the response has the whole list.
     PageToken:
       name: page_token
       in: query
@@ -3041,6 +3052,7 @@ components:
       properties:
         groups: {type: array, items: {$ref: '#/components/schemas/GroupV1'}}
         count: {type: integer, description: Number of entries in this response.}
+        next_page_token: {type: string, description: Absent on the last page.}
         as_of: {$ref: '#/components/schemas/Freshness', description: Position and staleness of the data that the node read.}
 
     GroupV1:
@@ -3105,6 +3117,7 @@ components:
       properties:
         isps: {type: array, items: {$ref: '#/components/schemas/IspV1'}}
         count: {type: integer, description: Number of entries in this response.}
+        next_page_token: {type: string, description: Absent on the last page.}
         as_of: {$ref: '#/components/schemas/Freshness', description: Position and staleness of the data that the node read.}
 
     IspV1:
@@ -3827,6 +3840,7 @@ components:
       properties:
         pools: {type: array, items: {$ref: '#/components/schemas/PoolV1'}}
         count: {type: integer, description: Number of entries in this response.}
+        next_page_token: {type: string, description: Absent on the last page.}
         as_of: {$ref: '#/components/schemas/Freshness', description: Position and staleness of the data that the node read.}
 
     PoolRelease:

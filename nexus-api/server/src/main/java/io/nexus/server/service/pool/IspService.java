@@ -16,6 +16,7 @@ import io.nexus.server.service.access.CallContext;
 import io.nexus.server.service.access.CatalogueCalls;
 import io.nexus.server.service.access.Scope;
 import io.nexus.server.service.directory.CatalogueDirectory;
+import io.nexus.server.service.read.IdPage;
 import io.nexus.server.service.read.ReadPosition;
 import io.nexus.server.service.read.ReplicaFreshness;
 import io.nexus.server.service.read.ReplicaRole;
@@ -92,7 +93,7 @@ public final class IspService {
     public record Read(IspEntry entry, ReadPosition asOf, String answeredBy) {}
 
     /** All ISP configurations, sorted by id. */
-    public record Listed(List<IspEntry> entries, ReadPosition asOf, String answeredBy) {}
+    public record Listed(List<IspEntry> entries, ReadPosition asOf, String answeredBy, String next) {}
 
     /**
      * Creates or replaces an ISP configuration.
@@ -228,18 +229,18 @@ public final class IspService {
                 });
     }
 
-    public CompletableFuture<Listed> list(Requests.Freshness freshness, CallContext context) {
+    public CompletableFuture<Listed> list(IdPage page, Requests.Freshness freshness, CallContext context) {
         return replicaFreshness
                 .awaitCatalogue(freshness, context.deadlineNanos())
                 .thenApply(replicas -> {
                     ReadPosition asOf = replicas.position(META_SEGMENT);
-                    return new Listed(
+                    IdPage.Selected<IspEntry> selected = page.select(
                             directory.isps().stream()
                                     .filter(isp ->
                                             context.scope().allowsIsp(isp.spec().id()))
                                     .toList(),
-                            asOf,
-                            replicaFreshness.selfId());
+                            isp -> isp.spec().id());
+                    return new Listed(selected.entries(), asOf, replicaFreshness.selfId(), selected.next());
                 });
     }
 

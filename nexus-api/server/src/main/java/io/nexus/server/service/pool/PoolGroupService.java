@@ -17,6 +17,7 @@ import io.nexus.server.service.access.CatalogueCalls;
 import io.nexus.server.service.bng.AddressStatusText;
 import io.nexus.server.service.directory.CatalogueDirectory;
 import io.nexus.server.service.directory.PoolDirectory.PoolUsage;
+import io.nexus.server.service.read.IdPage;
 import io.nexus.server.service.read.ReadPosition;
 import io.nexus.server.service.read.ReplicaFreshness;
 import io.nexus.statemachine.command.CatalogueCommand;
@@ -86,7 +87,12 @@ public final class PoolGroupService {
      *
      * @param asOf the positions of the catalogue and of the segments of the pools
      */
-    public record GroupListing(List<GroupView> groups, List<ReadPosition> asOf) {}
+    public record GroupListing(List<GroupView> groups, List<ReadPosition> asOf, String next) {
+
+        GroupListing(List<GroupView> groups, List<ReadPosition> asOf) {
+            this(groups, asOf, "");
+        }
+    }
 
     public CompletableFuture<Written> create(
             String id, List<String> poolIds, Idempotency idempotency, CallContext context) {
@@ -184,16 +190,21 @@ public final class PoolGroupService {
         });
     }
 
-    /** Reads all pool groups, sorted by id. */
-    public CompletableFuture<GroupListing> list(Requests.Freshness freshness, CallContext context) {
+    /** Reads a page of the pool groups, sorted by id. */
+    public CompletableFuture<GroupListing> list(IdPage page, Requests.Freshness freshness, CallContext context) {
         return replicaFreshness
                 .await(freshness, true, () -> segments(visibleGroups(context), context), context.deadlineNanos())
-                .thenApply(replicas -> listing(
-                        replicas.positions(),
-                        visibleGroups(context).stream()
-                                .map(group -> view(group, context))
-                                .toList(),
-                        context));
+                .thenApply(replicas -> {
+                    Map<Integer, ReadPosition> positions = replicas.positions();
+                    IdPage.Selected<GroupEntry> selected = page.select(visibleGroups(context), GroupEntry::id);
+                    GroupListing listing = listing(
+                            positions,
+                            selected.entries().stream()
+                                    .map(group -> view(group, context))
+                                    .toList(),
+                            context);
+                    return new GroupListing(listing.groups(), listing.asOf(), selected.next());
+                });
     }
 
     private @Nullable GroupEntry visibleGroup(String id, CallContext context) {

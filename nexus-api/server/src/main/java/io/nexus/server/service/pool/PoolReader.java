@@ -5,11 +5,14 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 import io.nexus.server.service.RequestValidator;
 import io.nexus.server.service.Requests;
 import io.nexus.server.service.access.CallContext;
+import io.nexus.server.service.directory.SegmentPools;
 import io.nexus.server.service.history.UnitReader;
 import io.nexus.server.service.lookup.LookupService;
 import io.nexus.server.service.pool.PoolService.PoolView;
+import io.nexus.server.service.read.IdPage;
 import io.nexus.server.service.read.ReadPosition;
 import io.nexus.server.service.read.ReplicaFreshness;
+import io.nexus.statemachine.model.PoolEntry;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,11 +35,16 @@ public final class PoolReader {
      * The result of a pool read.
      *
      * @param asOf the positions of the catalogue and of the pools' segments
+     * @param next the token of the next page; empty on the last page
      */
-    public record PoolListing(List<PoolView> pools, List<ReadPosition> asOf) {
+    public record PoolListing(List<PoolView> pools, List<ReadPosition> asOf, String next) {
         private static PoolListing of(Map<Integer, ReadPosition> positions, List<PoolView> pools) {
+            return of(positions, pools, "");
+        }
+
+        private static PoolListing of(Map<Integer, ReadPosition> positions, List<PoolView> pools, String next) {
             return new PoolListing(
-                    pools, ReplicaFreshness.select(positions, pools.stream().map(PoolView::entry)));
+                    pools, ReplicaFreshness.select(positions, pools.stream().map(PoolView::entry)), next);
         }
     }
 
@@ -62,18 +70,26 @@ public final class PoolReader {
      *
      * @param space empty for all spaces
      */
-    public CompletableFuture<PoolListing> list(String space, Requests.Freshness freshness, CallContext context) {
+    public CompletableFuture<PoolListing> list(
+            String space, IdPage page, Requests.Freshness freshness, CallContext context) {
         return pools.replicaFreshness()
                 .await(
                         freshness,
                         true,
                         () -> {
-                            Set<Integer> segments = segments(pools.list(space, context).stream());
+                            Set<Integer> segments = new TreeSet<>(SegmentPools.of(PoolService.entries(space, context))
+                                    .segments());
                             segments.add(META_SEGMENT);
                             return segments;
                         },
                         context.deadlineNanos())
-                .thenApply(replicas -> PoolListing.of(replicas.positions(), pools.list(space, context)));
+                .thenApply(replicas -> {
+                    Map<Integer, ReadPosition> positions = replicas.positions();
+                    IdPage.Selected<PoolEntry> selected = page.select(
+                            PoolService.entries(space, context),
+                            pool -> pool.spec().id());
+                    return PoolListing.of(positions, pools.listed(selected.entries(), context), selected.next());
+                });
     }
 
     /**

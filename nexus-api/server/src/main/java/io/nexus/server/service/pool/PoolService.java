@@ -324,11 +324,15 @@ public final class PoolService {
      * @param space empty for all spaces
      */
     public List<PoolView> list(String space, CallContext context) {
-        String wanted = space.isEmpty() ? null : RequestValidator.space(space);
-        return context.directory().all().stream()
-                .filter(entry -> wanted == null || entry.spec().space().equals(wanted))
-                .map(entry -> view(entry, context, false))
-                .toList();
+        return listed(entries(space, context), context);
+    }
+
+    static List<PoolEntry> entries(String space, CallContext context) {
+        return space.isEmpty() ? context.directory().all() : context.directory().inSpace(RequestValidator.space(space));
+    }
+
+    List<PoolView> listed(List<PoolEntry> entries, CallContext context) {
+        return entries.stream().map(entry -> view(entry, context, false)).toList();
     }
 
     /** A pool's rate of new allocations per second, over about the last minute. */

@@ -4,6 +4,7 @@ import io.nexus.cluster.error.Problem;
 import io.nexus.server.service.RequestValidator;
 import io.nexus.server.service.history.UnitReader.Reservation;
 import io.nexus.server.service.pool.PoolReader.ReservationListing;
+import io.nexus.server.service.read.IdPage;
 import io.nexus.server.service.read.ReadPosition;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Parsed;
@@ -21,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record ReservationQuery(
         @Nullable Prefix prefix, int pageSize, @Nullable Prefix from) {
-    private static final int PAGE_SIZE_MAX = 1_000;
 
     /**
      * Validates the fields of a request, or throws a {@code ProblemException}.
@@ -29,19 +29,13 @@ public record ReservationQuery(
      * @param pageSize 0 for all reservations
      */
     public static ReservationQuery of(String prefix, long pageSize, String pageToken) {
-        if (pageSize < 0 || pageSize > PAGE_SIZE_MAX) {
-            throw Problem.field("page_size", "%d is not between 1 and %d.", pageSize, PAGE_SIZE_MAX)
-                    .exception();
-        }
+        int size = IdPage.sizeOf(pageSize);
         Parsed<Prefix> from = AddressText.parseAddressOrPrefix(pageToken);
         if (!pageToken.isEmpty() && !from.isOk()) {
             throw Problem.field("page_token", "The value is not a page token. Pass the token of the previous page.")
                     .exception();
         }
-        return new ReservationQuery(
-                RequestValidator.prefixFilter(prefix),
-                pageSize == 0 ? Integer.MAX_VALUE : (int) pageSize,
-                from.isOk() ? from.get() : null);
+        return new ReservationQuery(RequestValidator.prefixFilter(prefix), size, from.isOk() ? from.get() : null);
     }
 
     ReservationListing page(List<Reservation> all, List<ReadPosition> asOf) {

@@ -17,6 +17,7 @@ import io.nexus.server.service.access.CallContext;
 import io.nexus.server.service.pool.PoolGroupService;
 import io.nexus.server.service.pool.PoolGroupService.GroupView;
 import io.nexus.server.service.pool.PoolService;
+import io.nexus.server.service.read.IdPage;
 
 /** Serves {@code nexus.v1.GroupService}, which manages pool groups. */
 public final class GroupEndpoint extends GroupServiceGrpc.GroupServiceImplBase {
@@ -63,8 +64,12 @@ public final class GroupEndpoint extends GroupServiceGrpc.GroupServiceImplBase {
     public void listGroups(ListGroupsRequest request, StreamObserver<ListGroupsResponse> observer) {
         UnaryCalls.respond(
                 observer,
-                context -> groups.list(ProtoMapper.freshness(request.getConsistency()), context),
+                context -> groups.list(
+                        IdPage.of(Integer.toUnsignedLong(request.getPageSize()), request.getPageToken()),
+                        ProtoMapper.freshness(request.getConsistency()),
+                        context),
                 listing -> ListGroupsResponse.newBuilder()
+                        .setNextPageToken(listing.next())
                         .addAllGroups(listing.groups().stream()
                                 .map(CatalogueMapper::group)
                                 .toList())

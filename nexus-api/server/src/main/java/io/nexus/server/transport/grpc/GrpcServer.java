@@ -14,6 +14,7 @@ import io.nexus.cluster.tls.HandshakeFailures;
 import io.nexus.cluster.tls.NodeTls;
 import io.nexus.cluster.tls.TlsSettings;
 import io.nexus.server.access.AccessControl;
+import io.nexus.server.transport.ResponseMemory;
 import io.nexus.server.transport.grpc.inbound.InboundLimits;
 import io.nexus.server.transport.grpc.standard.HealthStatuses;
 import io.nexus.server.transport.grpc.standard.ReflectionServices;
@@ -78,6 +79,10 @@ public final class GrpcServer implements AutoCloseable {
 
     /** Starts listening. Throws IOException if the address cannot be bound. */
     public void start() throws IOException {
+        start(ResponseMemory.SENDING_TIME_MAX);
+    }
+
+    void start(Duration sendingTimeMax) throws IOException {
         AccessInterceptor guard = new AccessInterceptor(access);
         InboundLimits limits = new InboundLimits(settings.defaultDeadline());
         NettyServerBuilder builder = NettyServerBuilder.forAddress(settings.address())
@@ -99,7 +104,7 @@ public final class GrpcServer implements AutoCloseable {
         MetricsInterceptor metrics = new MetricsInterceptor(meters);
         AccessInterceptor guardWithDeadlines = new AccessInterceptor(
                 access, new CallDeadlines(settings.defaultDeadline(), settings.maxDeadline(), meters));
-        ResponseBudget responses = new ResponseBudget();
+        ResponseBudget responses = new ResponseBudget(sendingTimeMax);
         for (BindableService service : services) {
             builder.addService(
                     ServerInterceptors.intercept(limits.limit(service), responses, guardWithDeadlines, metrics));

@@ -14,6 +14,7 @@ import io.nexus.server.mapping.CatalogueMapper;
 import io.nexus.server.mapping.ProtoMapper;
 import io.nexus.server.service.Idempotency;
 import io.nexus.server.service.pool.IspService;
+import io.nexus.server.service.read.IdPage;
 
 /** Serves {@code nexus.v1.IspService}. */
 public final class IspEndpoint extends IspServiceGrpc.IspServiceImplBase {
@@ -56,8 +57,12 @@ public final class IspEndpoint extends IspServiceGrpc.IspServiceImplBase {
     public void listIsps(ListIspsRequest request, StreamObserver<ListIspsResponse> observer) {
         UnaryCalls.respond(
                 observer,
-                context -> isps.list(ProtoMapper.freshness(request.getConsistency()), context),
+                context -> isps.list(
+                        IdPage.of(Integer.toUnsignedLong(request.getPageSize()), request.getPageToken()),
+                        ProtoMapper.freshness(request.getConsistency()),
+                        context),
                 listed -> ListIspsResponse.newBuilder()
+                        .setNextPageToken(listed.next())
                         .addAllIsps(listed.entries().stream()
                                 .map(CatalogueMapper::isp)
                                 .toList())

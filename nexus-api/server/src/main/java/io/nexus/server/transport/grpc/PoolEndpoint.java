@@ -24,6 +24,7 @@ import io.nexus.server.service.lookup.LookupService;
 import io.nexus.server.service.pool.PoolReader;
 import io.nexus.server.service.pool.PoolService;
 import io.nexus.server.service.pool.ReservationQuery;
+import io.nexus.server.service.read.IdPage;
 
 /** Serves {@code nexus.v1.PoolService}. */
 public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
@@ -63,12 +64,17 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
     public void listPools(ListPoolsRequest request, StreamObserver<ListPoolsResponse> observer) {
         UnaryCalls.respond(
                 observer,
-                context -> reader.list(request.getSpace(), ProtoMapper.freshness(request.getConsistency()), context),
+                context -> reader.list(
+                        request.getSpace(),
+                        IdPage.of(Integer.toUnsignedLong(request.getPageSize()), request.getPageToken()),
+                        ProtoMapper.freshness(request.getConsistency()),
+                        context),
                 listing -> ListPoolsResponse.newBuilder()
                         .addAllPools(
                                 listing.pools().stream().map(PoolMapper::pool).toList())
                         .addAllAsOf(ProtoMapper.asOf(listing.asOf()))
                         .setAnsweredBy(selfId)
+                        .setNextPageToken(listing.next())
                         .build());
     }
 

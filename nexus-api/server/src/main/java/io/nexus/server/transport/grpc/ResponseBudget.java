@@ -7,32 +7,25 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.nexus.cluster.error.GrpcErrors;
-import io.nexus.cluster.error.Problem;
 import io.nexus.cluster.peer.call.RefusableCall;
 import io.nexus.server.access.AccessRules;
 import io.nexus.server.access.Permission;
-import io.nexus.statemachine.model.Reason;
+import io.nexus.server.transport.ResponseMemory;
+import io.nexus.server.transport.grpc.inbound.Http2CallStream;
 import java.time.Duration;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.Future;
 
 /**
  * Bounds the direct memory that the large responses of one gRPC server take until they are sent. It refuses only the responses of unary
  * reads, because OVERLOADED promises that nothing was changed, and a stream waits for its client by itself. Thread-safe.
  */
 final class ResponseBudget implements ServerInterceptor {
-    /** A quarter of the direct memory of the smallest node. */
-    static final int BYTES_MAX = 16 << 20;
+    private final ResponseMemory memory = new ResponseMemory();
+    private final Duration sendingTimeMax;
 
-    /** A response of up to this size is never refused, so lookups do not depend on the large responses. */
-    private static final int SMALL_BYTES_MAX = 16 << 10;
-
-    private static final Problem OVERLOADED = Problem.retry(
-            Reason.OVERLOADED,
-            Duration.ofSeconds(1),
-            "This node has yet to send other large responses, and keeps at most %d MiB of them. Retry later.",
-            BYTES_MAX >> 20);
-
-    private final Semaphore freeBytes = new Semaphore(BYTES_MAX);
+    ResponseBudget(Duration sendingTimeMax) {
+        this.sendingTimeMax = sendingTimeMax;
+    }
 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
@@ -61,7 +54,8 @@ final class ResponseBudget implements ServerInterceptor {
     }
 
     private final class BudgetedCall<Q, R> extends RefusableCall<Q, R> {
-        private int heldBytes;
+        private final Http2CallStream stream = Http2CallStream.starting();
+        private Runnable release = () -> {};
         private boolean hasEnded;
 
         BudgetedCall(ServerCall<Q, R> call) {
@@ -70,22 +64,25 @@ final class ResponseBudget implements ServerInterceptor {
 
         @Override
         public synchronized void sendMessage(R message) {
-            // A response that exceeds the whole budget can still be sent while no other is waiting.
-            int bytes = message instanceof MessageLite proto ? Math.min(proto.getSerializedSize(), BYTES_MAX) : 0;
-            if (bytes > SMALL_BYTES_MAX && !hasEnded) {
-                if (!freeBytes.tryAcquire(bytes)) {
-                    refuse(GrpcErrors.of(OVERLOADED));
+            int bytes = message instanceof MessageLite proto ? proto.getSerializedSize() : 0;
+            if (ResponseMemory.isLarge(bytes) && !hasEnded) {
+                Runnable share = memory.tryTake(bytes);
+                if (share == null) {
+                    refuse(GrpcErrors.of(ResponseMemory.OVERLOADED));
                     return;
                 }
-                heldBytes = bytes;
+                Future<?> reset = stream.resetAfter(sendingTimeMax);
+                release = () -> {
+                    reset.cancel(false);
+                    share.run();
+                };
             }
             super.sendMessage(message);
         }
 
         synchronized void end() {
             hasEnded = true;
-            freeBytes.release(heldBytes);
-            heldBytes = 0;
+            release.run();
         }
     }
 }

@@ -30,6 +30,7 @@ import io.nexus.server.service.record.RecordService;
 import io.nexus.server.service.search.SearchService;
 import io.nexus.server.service.sync.SyncService;
 import io.nexus.server.service.usage.UsageQueryService;
+import io.nexus.server.transport.ResponseMemory;
 import io.nexus.server.transport.http.route.ActivityRoutes;
 import io.nexus.server.transport.http.route.AlertRoutes;
 import io.nexus.server.transport.http.route.ApiV1Routes;
@@ -229,7 +230,9 @@ public final class HttpServer implements AutoCloseable {
             handler.insertHandler(new WatchStream(services.watches(), httpAccess, meters));
         });
         BodyReader bodies = new BodyReader(settings.threadsMax() / 2);
-        Routes routes = new Routes(config.routes, new Routes.Settings(settings.timeout(), threads, bodies, httpAccess));
+        Routes routes = new Routes(
+                config.routes,
+                new Routes.Settings(settings.timeout(), threads, bodies, httpAccess, new ResponseMemory()));
         new ShortRoutes(services.allocations(), services.lookups(), services.sync()).register(routes);
         QueryRoutes queries = new QueryRoutes(services.queries(), services.bngReleases(), services.pools());
         queries.register(routes);

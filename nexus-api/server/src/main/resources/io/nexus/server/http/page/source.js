@@ -30,10 +30,30 @@ export async function request(path) {
   return body;
 }
 
-/** Like request, but returns to the sign-in form if the node no longer accepts the credential. */
+/** The lists that may be too long for one response, each with the field that holds its entries. */
+const PAGED_LISTS = new Map([["api/v1/pools", "pools"], ["api/v1/groups", "groups"], ["api/v1/isps", "isps"]]);
+
+/**
+ * Resolves to the first page of a list, with the entries of all pages.
+ *
+ * @param {string} path
+ * @param {string} field
+ */
+async function requestPages(path, field) {
+  const first = `${path}?page_size=500`;
+  const whole = await request(first);
+  for (let page = whole; page.next_page_token;) {
+    page = await request(`${first}&page_token=${encodeURIComponent(page.next_page_token)}`);
+    whole[field].push(...page[field]);
+  }
+  return whole;
+}
+
+/** Like request, but reads all pages of a list, and returns to the sign-in form if the node no longer accepts the credential. */
 export async function get(path) {
   try {
-    return await request(path);
+    const field = PAGED_LISTS.get(path);
+    return await (field === undefined ? request(path) : requestPages(path, field));
   } catch (failure) {
     if (failure instanceof Refused && failure.status === 401) {
       signOut(failure.message);

@@ -70,9 +70,9 @@ final class DemandedCatalogueTest extends LookupFixture {
         List<Step> steps = List.of(meta.enter(HOMES), meta.enter(ACME));
         Freshness written = atLeast(steps.get(1));
         var group = groups.get("homes", written, soon());
-        var all = groups.list(written, soon());
+        var all = groups.list(IdPage.ALL, written, soon());
         var isp = isps.get("acme", written, soon());
-        var listed = isps.list(written, soon());
+        var listed = isps.list(IdPage.ALL, written, soon());
         assertThat(List.of(group, all, isp, listed)).noneMatch(CompletableFuture::isDone);
         steps.forEach(c::copy);
         assertThat(pools(join(group))).containsExactly(List.of("v4"));
@@ -102,8 +102,8 @@ final class DemandedCatalogueTest extends LookupFixture {
         Freshness written = atLeast(meta.enter(ACME));
         assertProblem(isps.get("acme", written, inHalfASecond()), Reason.STALE_READ)
                 .hasMessageContaining("behind its leader");
-        assertProblem(groups.list(written, inHalfASecond()), Reason.STALE_READ);
-        assertThat(join(isps.list(Freshness.ANY, soon())).entries()).isEmpty();
+        assertProblem(groups.list(IdPage.ALL, written, inHalfASecond()), Reason.STALE_READ);
+        assertThat(join(isps.list(IdPage.ALL, Freshness.ANY, soon())).entries()).isEmpty();
         assertThat(join(isps.get("acme", Freshness.ANY, soon())).entry()).isEqualTo(ACME);
     }
 
@@ -112,7 +112,7 @@ final class DemandedCatalogueTest extends LookupFixture {
         c.copy(meta.enter(HOMES));
         Step alice = one.allocate(V4, "alice");
         var group = groups.get("homes", atLeast(alice), soon());
-        var all = groups.list(atLeast(alice), soon());
+        var all = groups.list(IdPage.ALL, atLeast(alice), soon());
         assertThat(List.of(group, all)).noneMatch(CompletableFuture::isDone);
         c.copy(alice);
         assertThat(allocated(join(group))).isEqualTo(1);
@@ -143,12 +143,12 @@ final class DemandedCatalogueTest extends LookupFixture {
         Freshness elsewhere = atLeast(one.allocate(V4, "alice"));
         lab.owners.remove(0);
         assertThat(join(isps.get("acme", elsewhere, soon())).entry()).isEqualTo(ACME);
-        assertThat(join(isps.list(elsewhere, soon())).entries()).containsExactly(ACME);
+        assertThat(join(isps.list(IdPage.ALL, elsewhere, soon())).entries()).containsExactly(ACME);
         lab.owners.put(0, "a");
         for (Token none : List.of(new Token(0, 1, 999), new Token(65_000, 1, 1))) {
             Freshness never = new Freshness(none.encode(), 0, false);
             assertProblem(isps.get("acme", never, soon()), Reason.INVALID_FIELD);
-            assertProblem(groups.list(never, soon()), Reason.INVALID_FIELD);
+            assertProblem(groups.list(IdPage.ALL, never, soon()), Reason.INVALID_FIELD);
         }
     }
 
@@ -174,7 +174,7 @@ final class DemandedCatalogueTest extends LookupFixture {
         assertThat(ReadPosition.stalenessMillis(join(group).asOf())).isBetween(0L, HALF_AN_HOUR.maxStalenessMillis());
         lab.owners.remove(1);
         assertProblem(groups.get("homes", HALF_AN_HOUR, inHalfASecond()), Reason.STALE_READ);
-        assertThat(join(isps.list(HALF_AN_HOUR, soon())).entries()).hasSize(1);
+        assertThat(join(isps.list(IdPage.ALL, HALF_AN_HOUR, soon())).entries()).hasSize(1);
     }
 
     @Test
@@ -186,7 +186,7 @@ final class DemandedCatalogueTest extends LookupFixture {
         assertThat(join(group).groups()).hasSize(1);
         assertThat(join(isp).entry()).isEqualTo(ACME);
         lab.cannotProve.add("a");
-        assertProblem(groups.list(OWNERS, inHalfASecond()), Reason.OWNER_UNREACHABLE);
+        assertProblem(groups.list(IdPage.ALL, OWNERS, inHalfASecond()), Reason.OWNER_UNREACHABLE);
         assertProblem(isps.get("acme", OWNERS, inHalfASecond()), Reason.OWNER_UNREACHABLE);
         assertThat(join(isps.get("acme", Freshness.ANY, soon())).entry()).isEqualTo(ACME);
         assertThat(join(groups.get("homes", Freshness.ANY, soon())).groups()).hasSize(1);

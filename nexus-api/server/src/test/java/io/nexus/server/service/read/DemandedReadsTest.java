@@ -88,7 +88,7 @@ final class DemandedReadsTest extends LookupFixture {
         var list = list(OF_V4, written, soon());
         var stream = lists.stream(OF_V4, "", written, soon());
         var pool = pools.get("v4", written, soon());
-        var all = pools.list("", written, soon());
+        var all = pools.list("", IdPage.ALL, written, soon());
         var reservations = pools.reservations("v4", ReservationQuery.of("", 0, ""), written, soon());
         assertThat(List.of(list, stream, pool, all, reservations)).noneMatch(CompletableFuture::isDone);
         c.copy(alice);
@@ -107,7 +107,7 @@ final class DemandedReadsTest extends LookupFixture {
         assertProblem(list(OF_V4, written, inHalfASecond()), Reason.STALE_READ)
                 .hasMessageContaining("behind its leader");
         a.kill();
-        assertProblem(pools.list("", written, inHalfASecond()), Reason.STALE_READ);
+        assertProblem(pools.list("", IdPage.ALL, written, inHalfASecond()), Reason.STALE_READ);
         assertThat(join(list(OF_V4, Freshness.ANY, soon())).allocations()).isEmpty();
     }
 
@@ -129,7 +129,7 @@ final class DemandedReadsTest extends LookupFixture {
         Freshness elsewhere = atLeast(two.allocate(V6, "alice").after().token());
         assertThat(subscribers(join(list(OF_V4, elsewhere, soon())))).containsExactly("alice");
         assertProblem(list(OF_V4, atLeast(new Token(1, 1, 999)), soon()), Reason.INVALID_FIELD);
-        assertProblem(pools.list("", atLeast(new Token(65_000, 1, 1)), soon()), Reason.INVALID_FIELD);
+        assertProblem(pools.list("", IdPage.ALL, atLeast(new Token(65_000, 1, 1)), soon()), Reason.INVALID_FIELD);
     }
 
     @Test
@@ -155,11 +155,11 @@ final class DemandedReadsTest extends LookupFixture {
         AllocationFilter ofGroup = AllocationFilter.of("g", "", "", 0);
         assertProblem(list(ALL, written, inHalfASecond()), Reason.STALE_READ);
         assertProblem(list(ofGroup, written, inHalfASecond()), Reason.STALE_READ);
-        assertProblem(pools.list("", written, inHalfASecond()), Reason.STALE_READ);
+        assertProblem(pools.list("", IdPage.ALL, written, inHalfASecond()), Reason.STALE_READ);
         unheard.forEach(c::copy);
         assertThat(subscribers(join(list(ALL, written, soon())))).containsExactly("alice");
         assertThat(subscribers(join(list(ofGroup, written, soon())))).containsExactly("alice");
-        assertThat(allocated(join(pools.list("", written, soon())))).containsExactly(0L, 0L, 1L);
+        assertThat(allocated(join(pools.list("", IdPage.ALL, written, soon())))).containsExactly(0L, 0L, 1L);
     }
 
     @Test
@@ -237,7 +237,7 @@ final class DemandedReadsTest extends LookupFixture {
     @Test
     void poolThatWasCreatedOrDeleted_isSeenSoWithTheTokenOfThat() {
         Step entered = meta.enter(YOUNG);
-        var created = pools.list("", atLeast(entered.after().token()), soon());
+        var created = pools.list("", IdPage.ALL, atLeast(entered.after().token()), soon());
         c.copy(entered);
         assertThat(join(created).pools()).hasSize(3);
         Step removed = meta.remove(YOUNG);
@@ -262,7 +262,7 @@ final class DemandedReadsTest extends LookupFixture {
         lab.stalenessMillis = TimeUnit.HOURS.toMillis(1);
         Step alice = one.allocate(V4, "alice");
         var list = list(ALL, HALF_AN_HOUR, soon());
-        var all = pools.list("", HALF_AN_HOUR, soon());
+        var all = pools.list("", IdPage.ALL, HALF_AN_HOUR, soon());
         c.copy(alice);
         assertThat(subscribers(join(list))).containsExactly("alice");
         assertThat(allocated(join(all))).containsExactly(1L, 0L);
@@ -299,7 +299,7 @@ final class DemandedReadsTest extends LookupFixture {
     void listWithoutAnyDemand_goesThroughThePoolsOnce() {
         join(list(ALL, Freshness.ANY, soon()));
         assertThat(timesListed).hasValue(1);
-        join(pools.list("", Freshness.ANY, soon()));
+        join(pools.list("", IdPage.ALL, Freshness.ANY, soon()));
         assertThat(timesListed).hasValue(2);
     }
 

@@ -2,6 +2,7 @@ package io.nexus.server.transport.grpc;
 
 import io.grpc.BindableService;
 import io.nexus.server.local.LocalCluster;
+import io.nexus.server.transport.ResponseMemory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -19,6 +20,12 @@ public final class LoopbackGrpc {
 
     static GrpcServer serve(LocalCluster cluster, Duration requestTimeout, BindableService... services)
             throws IOException {
+        return serve(cluster, requestTimeout, ResponseMemory.SENDING_TIME_MAX, services);
+    }
+
+    static GrpcServer serve(
+            LocalCluster cluster, Duration requestTimeout, Duration sendingTimeMax, BindableService... services)
+            throws IOException {
         GrpcServer.Settings settings = new GrpcServer.Settings(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 1_000,
@@ -26,7 +33,7 @@ public final class LoopbackGrpc {
                 Duration.ofSeconds(60),
                 null);
         GrpcServer server = new GrpcServer(settings, List.of(services), cluster.accessControl(), cluster.meters);
-        server.start();
+        server.start(sendingTimeMax);
         return server;
     }
 }

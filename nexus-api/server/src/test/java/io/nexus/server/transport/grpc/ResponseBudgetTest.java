@@ -8,6 +8,7 @@ import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import io.nexus.api.v1.ListPoolsRequest;
@@ -17,6 +18,7 @@ import io.nexus.api.v1.PoolServiceGrpc;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cluster.error.GrpcErrors;
 import io.nexus.server.local.LocalCluster;
+import io.nexus.server.transport.ResponseMemory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
@@ -24,9 +26,10 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -36,22 +39,22 @@ final class ResponseBudgetTest {
     private static final ListPoolsResponse LARGE = ListPoolsResponse.newBuilder()
             .addPools(Pool.newBuilder().setSpec(PoolSpec.newBuilder().setId("p".repeat(500_000))))
             .build();
-    private static final int FITTING = ResponseBudget.BYTES_MAX / LARGE.getSerializedSize();
+    private static final int FITTING = ResponseMemory.BYTES_MAX / LARGE.getSerializedSize();
 
     private final LocalCluster cluster = new LocalCluster();
     private final Queue<String> results = new ConcurrentLinkedQueue<>();
     private GrpcServer server;
     private ManagedChannel channel;
 
-    @BeforeEach
-    void start() throws IOException {
-        server = LoopbackGrpc.serve(cluster, new PoolServiceGrpc.PoolServiceImplBase() {
-            @Override
-            public void listPools(ListPoolsRequest request, StreamObserver<ListPoolsResponse> observer) {
-                observer.onNext(request.getSpace().isEmpty() ? LARGE : ListPoolsResponse.getDefaultInstance());
-                observer.onCompleted();
-            }
-        });
+    private void start(Duration sendingTimeMax) throws IOException {
+        server = LoopbackGrpc.serve(
+                cluster, Duration.ofSeconds(5), sendingTimeMax, new PoolServiceGrpc.PoolServiceImplBase() {
+                    @Override
+                    public void listPools(ListPoolsRequest request, StreamObserver<ListPoolsResponse> observer) {
+                        observer.onNext(request.getSpace().isEmpty() ? LARGE : ListPoolsResponse.getDefaultInstance());
+                        observer.onCompleted();
+                    }
+                });
         channel = NettyChannelBuilder.forAddress("127.0.0.1", server.port())
                 .usePlaintext()
                 .flowControlWindow(64 << 10)
@@ -67,7 +70,8 @@ final class ResponseBudgetTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void responsesBeyondTheBudget_areRefused_untilTheOthersAreReadOrCancelled(boolean cancels) {
+    void responsesBeyondTheBudget_areRefused_untilTheOthersAreReadOrCancelled(boolean cancels) throws IOException {
+        start(Duration.ofMinutes(5));
         List<ClientCall<?, ?>> calls =
                 Stream.<ClientCall<?, ?>>generate(() -> call("")).limit(CALLS).toList();
         awaitResults(CALLS - FITTING);
@@ -88,6 +92,18 @@ final class ResponseBudgetTest {
         Stream.generate(() -> call("")).limit(FITTING / 2).toList().forEach(call -> call.request(1));
         awaitResults(FITTING / 2);
         assertThat(results).containsOnly("OK");
+    }
+
+    @Test
+    void clientThatNeverReads_losesItsResponses_andTheirShareIsFreeAgain() throws IOException {
+        start(Duration.ofMillis(500));
+        IntStream.range(0, CALLS).forEach(each -> call(""));
+
+        await().atMost(Duration.ofMinutes(1))
+                .ignoreException(StatusRuntimeException.class)
+                .until(() -> PoolServiceGrpc.newBlockingStub(channel)
+                        .listPools(ListPoolsRequest.getDefaultInstance())
+                        .equals(LARGE));
     }
 
     private void awaitResults(int count) {

@@ -38,8 +38,15 @@ final class IncomingRequest {
         }
     }
 
-    IncomingRequest(boolean hasEnded) {
+    private final Http2CallStream stream;
+
+    IncomingRequest(Http2CallStream stream, boolean hasEnded) {
+        this.stream = stream;
         this.hasEnded = hasEnded;
+    }
+
+    Http2CallStream stream() {
+        return stream;
     }
 
     /** Notes that the call has reached its service. A call of an unknown method, or without permission, never does. */

@@ -75,7 +75,7 @@ final class RequestFrameListener extends Http2FrameListenerDecorator {
         if (stream.getProperty(requestKey) != null) {
             return; // A gRPC request has no trailers, and gRPC would take them for a second call.
         }
-        IncomingRequest request = new IncomingRequest(endOfStream);
+        IncomingRequest request = new IncomingRequest(new Http2CallStream(handler, context, streamId), endOfStream);
         stream.setProperty(requestKey, request);
         STARTING.set(request);
         try {

@@ -99,8 +99,9 @@ public final class ApiV1Routes {
     private void listPools(Exchange exchange) {
         String space = exchange.queryOrEmpty("space");
         exchange.respond(
-                poolReader.list(space, exchange.freshness(), exchange.context()),
-                result -> exchange.json(200, ApiV1Json.pools(result.pools()).setAll(exchange.asOf(result.asOf()))));
+                poolReader.list(space, exchange.idPage(), exchange.freshness(), exchange.context()),
+                result -> exchange.page(
+                        ApiV1Json.pools(result.pools()).setAll(exchange.asOf(result.asOf())), result.next()));
     }
 
     private void createPool(Exchange exchange) {

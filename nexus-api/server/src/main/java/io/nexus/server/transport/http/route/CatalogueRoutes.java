@@ -54,11 +54,11 @@ public final class CatalogueRoutes {
     /* --------------- pool groups --------------- */
 
     private void listGroups(Exchange exchange) {
-        exchange.respond(groups.list(exchange.freshness(), exchange.context()), result -> {
+        exchange.respond(groups.list(exchange.idPage(), exchange.freshness(), exchange.context()), result -> {
             ObjectNode json = JsonNodeFactory.instance.objectNode();
             ArrayNode list = json.putArray("groups");
             result.groups().forEach(group -> list.add(CatalogueJson.group(group)));
-            exchange.json(200, json.put("count", list.size()).setAll(exchange.asOf(result.asOf())));
+            exchange.page(json.put("count", list.size()).setAll(exchange.asOf(result.asOf())), result.next());
         });
     }
 
@@ -124,11 +124,11 @@ public final class CatalogueRoutes {
     /* --------------- ISPs --------------- */
 
     private void listIsps(Exchange exchange) {
-        exchange.respond(isps.list(exchange.freshness(), exchange.context()), listed -> {
+        exchange.respond(isps.list(exchange.idPage(), exchange.freshness(), exchange.context()), listed -> {
             ObjectNode json = JsonNodeFactory.instance.objectNode();
             ArrayNode list = json.putArray("isps");
             listed.entries().forEach(isp -> list.add(ProtoJson.of(CatalogueMapper.isp(isp))));
-            exchange.json(200, json.put("count", list.size()).setAll(exchange.asOf(List.of(listed.asOf()))));
+            exchange.page(json.put("count", list.size()).setAll(exchange.asOf(List.of(listed.asOf()))), listed.next());
         });
     }
 

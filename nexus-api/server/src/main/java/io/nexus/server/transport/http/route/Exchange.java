@@ -17,8 +17,10 @@ import io.nexus.server.service.Requests;
 import io.nexus.server.service.access.CallContext;
 import io.nexus.server.service.access.Scope;
 import io.nexus.server.service.lookup.LookupService.LookupView;
+import io.nexus.server.service.read.IdPage;
 import io.nexus.server.service.read.ReadPosition;
 import io.nexus.server.transport.LargeRequestLimit;
+import io.nexus.server.transport.ResponseMemory;
 import io.nexus.server.transport.http.json.JsonFields;
 import io.nexus.server.watch.keyspace.KeyPath;
 import io.nexus.statemachine.model.Credential;
@@ -393,7 +395,21 @@ public final class Exchange {
     }
 
     void json(int status, ObjectNode body) {
-        context.status(status).contentType(JSON).result(body.toString().getBytes(StandardCharsets.UTF_8));
+        byte[] bytes = body.toString().getBytes(StandardCharsets.UTF_8);
+        if (HttpResponseBudget.admits(context, bytes.length, settings.responses())) {
+            context.status(status).contentType(JSON).result(bytes);
+        } else {
+            fail(ResponseMemory.OVERLOADED);
+        }
+    }
+
+    IdPage idPage() {
+        return IdPage.of(integer("page_size"), queryOrEmpty("page_token"));
+    }
+
+    /** Responds with one page of a list. The token is empty on the last page. */
+    void page(ObjectNode body, String nextPageToken) {
+        json(200, nextPageToken.isEmpty() ? body : body.put("next_page_token", nextPageToken));
     }
 
     /** Sends the result of a write, with the field {@code warnings} if there are any. */

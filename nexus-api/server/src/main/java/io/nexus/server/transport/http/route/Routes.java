@@ -9,6 +9,7 @@ import io.nexus.cluster.error.Problems;
 import io.nexus.cluster.error.StatusTable;
 import io.nexus.server.access.AccessControl.Admission;
 import io.nexus.server.access.AccessRules;
+import io.nexus.server.transport.ResponseMemory;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -35,7 +36,8 @@ public final class Routes {
      * @param executor renders asynchronous responses, because the threads that complete the futures must not wait for a
      *     slow client
      */
-    public record Settings(Duration timeout, Executor executor, BodyReader bodies, HttpAccess access) {}
+    public record Settings(
+            Duration timeout, Executor executor, BodyReader bodies, HttpAccess access, ResponseMemory responses) {}
 
     public Routes(RoutesConfig routes, Settings settings) {
         this(routes, settings, Map.of());
