@@ -4350,7 +4350,7 @@ components:
 
     RingSegment:
       type: object
-      required: [segment, arc_start, arc_end, members, owner, pools]
+      required: [segment, arc_start, arc_end, members, owner, pools, single_replica]
       properties:
         segment: {type: integer}
         arc_start: {type: integer, description: 'Inclusive, on a circle of 2^64.'}
