@@ -19,7 +19,7 @@ public final class ByteReader {
     }
 
     public ByteReader(byte[] array) {
-        this(ByteBuffer.wrap(array));
+        this.buffer = ByteBuffer.wrap(array);
     }
 
     /** Returns the number of unread bytes. */
@@ -147,7 +147,11 @@ public final class ByteReader {
 
     /** Reads a string of at most {@code maxBytes} bytes that {@link ByteWriter#string} wrote. */
     public String string(int maxBytes) {
-        byte[] text = bytes(maxBytes);
+        int length = vint(maxBytes);
+        if (length == 0) {
+            return ""; // most optional fields
+        }
+        byte[] text = raw(length);
         if (isAscii(text)) {
             return new String(text, StandardCharsets.ISO_8859_1);
         }

@@ -85,7 +85,7 @@ public sealed interface RestoreCommand extends Command.Extension {
                     version = Math.max(version, value[0]);
                 }
             }
-            if (version == ROW_VERSION_WITH_CHOICE) {
+            if (version >= ROW_VERSION_WITH_CHOICE) {
                 return FeatureLevel.LEVEL_6;
             }
             if (hasOptIn) {

@@ -11,11 +11,32 @@ final class Ipv4Text {
     }
 
     static Parsed<Prefix> parse(String text) {
+        long bits = 0;
+        int dots = 0;
+        int number = -1;
+        for (int i = 0; i < text.length() && number <= 255; i++) {
+            char c = text.charAt(i);
+            if (c == '.' && number >= 0) {
+                bits = bits << 8 | number;
+                dots++;
+                number = -1;
+            } else if (c >= '0' && c <= '9' && number != 0) {
+                number = 10 * Math.max(number, 0) + c - '0';
+            } else {
+                return problem(text);
+            }
+        }
+        return dots == 3 && number >= 0 && number <= 255
+                ? Parsed.ok(new Prefix(Family.IPV4, 0, bits << 8 | number, 32))
+                : problem(text);
+    }
+
+    /** Says what is wrong with an invalid text. Every RADIUS packet has several valid ones, which {@link #parse} reads without splitting. */
+    private static Parsed<Prefix> problem(String text) {
         String[] parts = text.split("\\.", -1);
         if (parts.length != 4) {
             return invalid(text, "it has %d numbers instead of 4", parts.length);
         }
-        long bits = 0;
         for (String part : parts) {
             if (!isNumber(part)) {
                 return invalid(text, "%s is not a number from 0 to 255", Quoted.of(part));
@@ -27,9 +48,8 @@ final class Ipv4Text {
             if (value > 255) {
                 return invalid(text, "%d is larger than 255", value);
             }
-            bits = bits << 8 | value;
         }
-        return Parsed.ok(new Prefix(Family.IPV4, 0, bits, 32));
+        throw new IllegalStateException("The address is valid: " + text);
     }
 
     private static boolean isNumber(String part) {

@@ -233,8 +233,11 @@ public record AllocationRow(
 
     /** Returns the lowest format version that can represent this row. */
     private int version() {
-        if (choice != AddressChoice.UNRECORDED || usage.needsLevel6()) {
+        if (choice != AddressChoice.UNRECORDED) {
             return VERSION_WITH_CHOICE;
+        }
+        if (usage.needsLevel6()) {
+            return claims().isNone() ? VERSION_COUNTERS : VERSION_WITH_CHOICE;
         }
         if (!claims().isNone()) {
             return VERSION_CLAIMS;
@@ -304,7 +307,7 @@ public record AllocationRow(
 
     private static int version(ByteReader in) {
         int version = in.u8();
-        if (version < VERSION || version > VERSION_WITH_CHOICE || version == VERSION_SUSPECT) {
+        if (version < VERSION || version > VERSION_COUNTERS || version == VERSION_SUSPECT) {
             throw in.malformed("allocation row has unknown version " + version);
         }
         return version;

@@ -40,7 +40,7 @@ public final class LeaseIdentifiers {
     public static boolean hasSecondParty(byte[] lease) {
         try {
             if (lease[0] < UnitRow.VERSION_SESSIONS
-                    || (lease[0] < UnitRow.VERSION_CLAIMS
+                    || ((lease[0] < UnitRow.VERSION_CLAIMS || lease[0] == UnitRow.VERSION_COUNTERS)
                             && !LeaseUsageCodec.mayHaveForeignSession(skipToUsage(lease, skipHolder(lease))))) {
                 return false;
             }

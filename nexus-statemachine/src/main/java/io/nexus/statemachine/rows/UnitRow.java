@@ -38,8 +38,10 @@ public sealed interface UnitRow permits AllocationRow, FormerRow {
     /** An allocation with claims. Needs feature level 4. */
     int VERSION_CLAIMS = 9;
 
-    /** An allocation with an {@link AddressChoice}, or with a session that has fields of this level. Needs feature level 6. */
+    /** An allocation with an {@link AddressChoice}, or with both claims and the sessions of the next version. Needs feature level 6. */
     int VERSION_WITH_CHOICE = 10;
+    /** An allocation without claims in which a session has counters or a rollback wait. Needs feature level 6. */
+    int VERSION_COUNTERS = 11;
 
     int TYPE_MASK = 0x03;
     int HAS_ATTACHMENT = 0x80;
@@ -102,7 +104,7 @@ public sealed interface UnitRow permits AllocationRow, FormerRow {
     private static ByteReader afterVersion(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();
-        if (version < VERSION || version > VERSION_WITH_CHOICE) {
+        if (version < VERSION || version > VERSION_COUNTERS) {
             throw in.malformed("unit row has unknown version " + version);
         }
         return in;

@@ -207,9 +207,7 @@ final class SessionCodecTest {
         AccountingSession login = USAGE.sessions().get(1).withTiming(SessionTiming.ofLogin(LINE, 5));
         AllocationRow row = PLAIN.withUsage(new LeaseUsage(BINDING, List.of(login)), 0, 0);
 
-        assertThat(HEX.formatHex(row.encode()))
-                .startsWith("0a")
-                .endsWith("80" + "00000400" + LINE_BYTES + "0105" + "0000");
+        assertThat(HEX.formatHex(row.encode())).startsWith("0b").endsWith("80" + "00000400" + LINE_BYTES + "0105");
         assertThat(restore(row).requiredFeatureLevel()).isEqualTo(FeatureLevel.LEVEL_6);
         assertThat(AllocationRow.decode(row.encode()).usage()).isEqualTo(row.usage());
         assertThat(row.usage().requiredFeatureLevel()).isEqualTo(FeatureLevel.LEVEL_6);

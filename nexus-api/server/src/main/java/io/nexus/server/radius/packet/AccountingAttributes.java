@@ -1,5 +1,7 @@
 package io.nexus.server.radius.packet;
 
+import static io.nexus.statemachine.allocator.session.Loops.any;
+
 import java.time.DateTimeException;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
@@ -50,8 +52,8 @@ final class AccountingAttributes {
     static boolean isServiceSession(RadiusPacket packet) {
         boolean hasParent = !parentSessionId(packet).isEmpty();
         // Huawei can add the service name to the reports of the subscriber session too.
-        return SERVICE_NAMES.stream().anyMatch(name -> !packet.text(name).isEmpty())
-                || packet.values("Cisco-Service-Info").stream().anyMatch(info -> info.startsWith("N"))
+        return any(SERVICE_NAMES, name -> !packet.text(name).isEmpty())
+                || any(packet.values("Cisco-Service-Info"), info -> info.startsWith("N"))
                 || (hasParent && !ciscoParent(packet).isEmpty())
                 || (hasParent && !packet.text("Huawei-Service-Info").isEmpty());
     }

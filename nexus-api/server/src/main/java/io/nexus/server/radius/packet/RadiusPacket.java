@@ -89,8 +89,12 @@ public record RadiusPacket(
 
     /** The non-empty values of an attribute. Text is decoded; octet attributes stay in {@code 0x} hex. */
     public List<String> values(String name) {
-        List<String> values = new ArrayList<>();
-        for (String undecoded : attributes.getOrDefault(name, List.of())) {
+        List<String> sent = attributes.get(name);
+        if (sent == null) {
+            return List.of();
+        }
+        List<String> values = new ArrayList<>(sent.size());
+        for (String undecoded : sent) {
             String value = AttributeText.decode(undecoded);
             if (!value.isEmpty()) {
                 values.add(value);

@@ -1,6 +1,7 @@
 package io.nexus.server.radius.packet;
 
 import static io.nexus.statemachine.allocator.session.Loops.all;
+import static io.nexus.statemachine.allocator.session.Loops.any;
 
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Family;
@@ -78,7 +79,6 @@ public record ReportedAddresses(List<Entry> entries, List<Entry> routes) {
     public boolean namesKindOf(PoolSpec pool) {
         boolean servesAddresses = pool.unitLength() == pool.cidr().family().bits();
         RadiusAttribute attribute = RadiusAttribute.of(pool);
-        return entries.stream()
-                .anyMatch(entry -> entry.attribute == attribute && entry.prefix.isAddress() == servesAddresses);
+        return any(entries, entry -> entry.attribute == attribute && entry.prefix.isAddress() == servesAddresses);
     }
 }

@@ -205,7 +205,7 @@ public final class AttributeDictionary {
                 Definition definition = BY_NUMBER.get(key(vendor, part.type()));
                 String text = definition == null ? null : text(definition, part);
                 if (definition != null && text != null) {
-                    values.computeIfAbsent(definition.name, name -> new ArrayList<>())
+                    values.computeIfAbsent(definition.name, name -> new ArrayList<>(1))
                             .add(text);
                 }
             }
