@@ -57,7 +57,7 @@ public final class WatchHub implements CommitListener, FeedListener {
     private record Committed(Position after, List<RowUpdate> rows) {}
 
     /**
-     * @param streams the number of the hash ring's segments plus the meta group. Single-replica segments may be added
+     * @param streams the number of the hash ring's segments plus the meta group. Further segments may be added
      *     later.
      * @param pools must be notified of each change set before this hub
      * @param windowBytes the memory for recent changes, shared equally by those streams. Each single-replica segment

@@ -45,7 +45,7 @@ public final class FeedHub implements FeedListener {
     private volatile CorruptionListener corruptionListener = segment -> {};
 
     /**
-     * @param streams the number of the hash ring's segments plus the meta group. Single-replica segments may be added
+     * @param streams the number of the hash ring's segments plus the meta group. Further segments may be added
      *     later.
      */
     public FeedHub(int streams, NodeStore store, FeedMetrics metrics) {

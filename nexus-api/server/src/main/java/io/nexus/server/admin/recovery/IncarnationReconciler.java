@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps this node's Raft groups at the incarnation that recovery has decided on. It removes obsolete groups, creates
  * the new groups of which this node is a member, and proposes the first entry of a new group that it leads. It also
- * bootstraps single-replica segments.
+ * bootstraps added segments.
  *
  * <p>A group is obsolete once a newer incarnation is decided, or once any peer reports a replica of a newer
  * incarnation, which cannot exist without such a decision. A node that missed the recovery therefore leaves the old

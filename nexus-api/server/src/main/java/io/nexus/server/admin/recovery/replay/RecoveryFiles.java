@@ -98,12 +98,12 @@ public final class RecoveryFiles {
         return null;
     }
 
-    /** True if this node ever bootstrapped the single-replica segment, even if the Raft group is gone. */
+    /** True if this node ever bootstrapped the added segment, even if the Raft group is gone. */
     public synchronized boolean isBootstrapped(int segment) {
         return createdGroups.containsKey(segment);
     }
 
-    /** Durably records that this node has bootstrapped a single-replica segment. */
+    /** Durably records that this node has bootstrapped an added segment. */
     public synchronized void markBootstrapped(int segment) {
         if (!isBootstrapped(segment)) {
             saveGroup(segment, 1);
