@@ -18,13 +18,15 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntPredicate;
 
 /**
- * Creates and deletes the pools of one run. They share a new address space, so they cannot overlap the cluster's real
+ * Creates and deletes the pools of one run. They are in new address spaces, so they cannot overlap the cluster's real
  * pools, and each has a {@link PoolLedger} that checks the responses.
  */
 public final class BenchPools {
     private static final long FIRST_ADDRESS = 10L << 24;
     private static final int UNITS_MAX = 1 << 24;
     private static final int UNITS_MIN = 256;
+    /** Two rounds of the largest ring. */
+    private static final int RETRIES_MAX = 128;
     /** The network, broadcast and default gateway addresses. */
     private static final int RESERVED_ADDRESSES = 3;
 
@@ -73,7 +75,8 @@ public final class BenchPools {
     }
 
     /**
-     * A pool's id determines its segment, so this tries new ids until the segment fits, and gives up after 60 retries.
+     * Creates pools until one is in a segment that fits, or until it has tried too often. A new pool goes to a segment with the fewest
+     * pools, so the others stay until the end of the search, each in an address space of its own.
      */
     private PoolLedger createWhere(long addresses, long subscribers, IntPredicate fits) {
         int units = units(addresses);
@@ -84,19 +87,20 @@ public final class BenchPools {
                     ExitCode.USAGE,
                     "The run needs more than 16 million addresses. Use a smaller --count or fewer --pools.");
         }
-        for (int tries = 0; ; tries++) {
-            Pool pool = createOne("bench-" + runId + "-" + nextPoolNumber++, base, units);
-            if (fits.test(pool.getSegment()) || tries == 60) {
-                return register(pool, base, units, (int) subscribers);
-            }
-            fleet.admin().deletePool(pool.getSpec().getId()).join();
+        List<String> misplaced = new ArrayList<>();
+        Pool pool = createOne("bench-" + runId, base, units);
+        while (!fits.test(pool.getSegment()) && misplaced.size() < RETRIES_MAX) {
+            misplaced.add(pool.getSpec().getId());
+            pool = createOne("bench-" + runId + "-" + nextPoolNumber, base, units);
         }
+        misplaced.forEach(id -> Fleet.await(() -> fleet.admin().deletePool(id).join()));
+        return register(pool, base, units, (int) subscribers);
     }
 
-    private Pool createOne(String id, long base, int units) {
+    private Pool createOne(String space, long base, int units) {
         PoolSpec spec = PoolSpec.newBuilder()
-                .setId(id)
-                .setSpace("bench-" + runId)
+                .setId("bench-" + runId + "-" + nextPoolNumber++)
+                .setSpace(space)
                 .setCidr(PoolLedger.formatAddress(base) + "/" + (32 - Integer.numberOfTrailingZeros(units)))
                 .setGateway(PoolLedger.formatAddress(base + 1))
                 .setBlockLength(blockLength)

@@ -7,7 +7,6 @@ import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.system.lab.Lab;
-import io.nexus.statemachine.catalogue.PoolPlacement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,9 +25,6 @@ import java.util.stream.IntStream;
  */
 final class GatewayLoad {
     private static final List<String> BNG_IDS = List.of("syncing-a", "syncing-b");
-    /** The seed with which every cluster hashes pool ids; see {@code NodeSetup}. */
-    private static final long HASH_SEED = 0x6e65787573L;
-
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
     /** The time for progress that takes a few seconds in a healthy cluster. */
     private static final Duration PROGRESS_LIMIT = Patience.ofSeconds(60);
@@ -70,21 +66,23 @@ final class GatewayLoad {
      */
     static Pool createPoolBeside(String measuredPool, NexusClient admin) {
         int segment = admin.getPool(measuredPool).join().getSegment();
-        int segments = admin.hashring().join().getSegmentCount();
-        String id = IntStream.range(0, 100 * segments)
-                .mapToObj(number -> "nemesis-gateways-" + number)
-                .filter(candidate -> PoolPlacement.segment(HASH_SEED, candidate, segments) == segment)
-                .findFirst()
-                .orElseThrow();
-        PoolSpec.Builder spec =
-                PoolSpec.newBuilder().setId(id).setCidr("10.28.0.0/28").setDefaultTtlSeconds(20);
-        Pool pool = admin.createPool(
-                        CreatePoolRequest.newBuilder().setSpec(spec).build())
-                .join();
-        if (pool.getSegment() != segment) {
-            throw new IllegalStateException("Pool " + id + " is not in the segment of " + measuredPool + ".");
+        List<String> elsewhere = new ArrayList<>();
+        Pool pool = createPool(0, admin);
+        while (pool.getSegment() != segment) { // Each pool raises its segment's count, so every segment gets its turn.
+            elsewhere.add(pool.getSpec().getId());
+            pool = createPool(elsewhere.size(), admin);
         }
+        elsewhere.forEach(id -> admin.deletePool(id).join());
         return pool;
+    }
+
+    private static Pool createPool(int number, NexusClient admin) {
+        PoolSpec.Builder spec = PoolSpec.newBuilder()
+                .setId("nemesis-gateways-" + number)
+                .setCidr("10.28." + number + ".0/28")
+                .setDefaultTtlSeconds(20);
+        return admin.createPool(CreatePoolRequest.newBuilder().setSpec(spec).build())
+                .join();
     }
 
     /** Starts the load in the pool that {@link #createPoolBeside} has returned. */
