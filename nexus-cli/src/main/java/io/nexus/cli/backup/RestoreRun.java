@@ -123,7 +123,8 @@ public final class RestoreRun {
                 segments.add(BackupSegment.of(backup, part.segment()));
             }
         }
-        SegmentMapping mapping = new SegmentMapping(catalogue.ringSegments(), target.ringSegments());
+        SegmentMapping mapping =
+                SegmentMapping.of(catalogue.ringSegments(), catalogue.pools().values(), target.ring());
         createPools(target, segments, mapping);
         restoreCredentials(target, catalogue.credentialEntries(false));
         sendRows(segments, BackupSegment::forEachAddressRow, RestoreStage.RESTORE_SERVING);

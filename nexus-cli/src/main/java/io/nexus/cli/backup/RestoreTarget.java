@@ -6,9 +6,8 @@ import io.nexus.api.client.call.Failure;
 import io.nexus.api.client.call.RetryFields;
 import io.nexus.api.v1.ClusterServiceGrpc;
 import io.nexus.api.v1.HashringRequest;
+import io.nexus.api.v1.HashringResponse;
 import io.nexus.api.v1.RestoreServiceGrpc.RestoreServiceBlockingStub;
-import io.nexus.cli.common.RingSegments;
-import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -64,11 +63,10 @@ record RestoreTarget(RestoreServiceBlockingStub node, long origin, long backup) 
         });
     }
 
-    /** Returns the cluster's segments, without the meta group and single-replica segments. */
-    List<Integer> ringSegments() {
-        return RingSegments.of(call(stub -> ClusterServiceGrpc.newBlockingStub(stub.getChannel())
+    HashringResponse ring() {
+        return call(stub -> ClusterServiceGrpc.newBlockingStub(stub.getChannel())
                 .withDeadline(stub.getCallOptions().getDeadline())
-                .getHashring(HashringRequest.getDefaultInstance())));
+                .getHashring(HashringRequest.getDefaultInstance()));
     }
 
     /** Returns whether the failure is a rejection that a retry would not change. */

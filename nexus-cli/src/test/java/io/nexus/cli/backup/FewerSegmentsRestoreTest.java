@@ -1,15 +1,11 @@
 package io.nexus.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.nexus.api.v1.DescribeBackupRequest;
 import io.nexus.api.v1.GroupServiceGrpc;
 import io.nexus.api.v1.ListGroupsRequest;
 import io.nexus.api.v1.RestoreConflict;
-import io.nexus.cli.system.FreePorts;
-import io.nexus.server.config.ConfigLoader;
-import io.nexus.server.node.NexusNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,7 +33,7 @@ final class FewerSegmentsRestoreTest {
         Map<String, String> addresses = new TreeMap<>();
         Map<String, String> answers;
         Map<String, Integer> placement;
-        try (OneNodeCluster source = new OneNodeCluster(bootstrapTwelveSegments(dir.resolve("source")))) {
+        try (OneNodeCluster source = new OneNodeCluster(OneNodeCluster.bootstrap(dir.resolve("source"), 12))) {
             assertThat(segments(source)).isEqualTo(12);
             source.fill();
             source.goOn();
@@ -99,23 +95,5 @@ final class FewerSegmentsRestoreTest {
                 .getGroupsList()
                 .forEach(group -> segments.put(group.getId(), group.getHome()));
         return segments;
-    }
-
-    private static Path bootstrapTwelveSegments(Path data) throws IOException {
-        int port = FreePorts.base();
-        Map<String, String> environment = Map.of(
-                "NEXUS_PEER_ID", "n1",
-                "NEXUS_SEGMENTS", "12",
-                "NEXUS_DATA_DIR", data.toString(),
-                "NEXUS_GRPC_ADDR", "127.0.0.1:" + port,
-                "NEXUS_HTTP_ADDR", "127.0.0.1:" + (port + 1),
-                "NEXUS_PEER_ADDR", "127.0.0.1:" + (port + 2),
-                "NEXUS_RAFT_ADDR", "127.0.0.1:" + (port + 3));
-        try (NexusNode node = new NexusNode(
-                ConfigLoader.load(null, environment, "127.0.0.1").config(), "test", "127.0.0.1", (what, cause) -> {})) {
-            node.start();
-            await().atMost(Duration.ofSeconds(60)).until(node::ready);
-        }
-        return data;
     }
 }

@@ -1,12 +1,16 @@
 package io.nexus.cli.backup;
 
+import static org.awaitility.Awaitility.await;
+
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.BackupServiceGrpc;
 import io.nexus.api.v1.BackupServiceGrpc.BackupServiceBlockingStub;
+import io.nexus.api.v1.ClusterServiceGrpc;
 import io.nexus.api.v1.CreateGroupRequest;
+import io.nexus.api.v1.CreateJoinTokenRequest;
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.DeleteRecordRequest;
 import io.nexus.api.v1.Device;
@@ -32,6 +36,11 @@ import io.nexus.api.v1.SubscriberSession;
 import io.nexus.api.v1.WhoHadRequest;
 import io.nexus.api.v1.WhoHadResponse;
 import io.nexus.cli.local.EmbeddedNode;
+import io.nexus.cli.system.FreePorts;
+import io.nexus.cluster.membership.identity.JoinInstruction;
+import io.nexus.cluster.membership.identity.JoinInstructionFile;
+import io.nexus.server.config.ConfigLoader;
+import io.nexus.server.node.NexusNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,6 +60,40 @@ final class OneNodeCluster implements AutoCloseable {
         client = new NexusClient(List.of(server), Duration.ofSeconds(20));
         channel = ManagedChannelBuilder.forTarget(server).usePlaintext().build();
         stub = BackupServiceGrpc.newBlockingStub(channel);
+    }
+
+    /** Creates the data directory of a cluster with this many segments. A node that is started on it does not fix the number. */
+    static Path bootstrap(Path data, int segments) throws IOException {
+        try (NexusNode node = startNode("n1", data, Integer.toString(segments))) {
+            await().atMost(Duration.ofSeconds(60)).until(node::ready);
+        }
+        return data;
+    }
+
+    /** Starts a second node, and returns before it has joined. */
+    NexusNode join(Path data) throws IOException {
+        String token = client.ask(
+                        ClusterServiceGrpc.getCreateJoinTokenMethod(), CreateJoinTokenRequest.getDefaultInstance())
+                .join()
+                .getToken();
+        new JoinInstructionFile(data).write(new JoinInstruction(node.grpc(), token));
+        return startNode("n2", data, "auto");
+    }
+
+    private static NexusNode startNode(String name, Path data, String segments) throws IOException {
+        int port = FreePorts.base();
+        Map<String, String> environment = Map.of(
+                "NEXUS_PEER_ID", name,
+                "NEXUS_SEGMENTS", segments,
+                "NEXUS_DATA_DIR", data.toString(),
+                "NEXUS_GRPC_ADDR", "127.0.0.1:" + port,
+                "NEXUS_HTTP_ADDR", "127.0.0.1:" + (port + 1),
+                "NEXUS_PEER_ADDR", "127.0.0.1:" + (port + 2),
+                "NEXUS_RAFT_ADDR", "127.0.0.1:" + (port + 3));
+        NexusNode node = new NexusNode(
+                ConfigLoader.load(null, environment, "127.0.0.1").config(), "test", "127.0.0.1", (what, cause) -> {});
+        node.start();
+        return node;
     }
 
     void pool(String id, String cidr) {
