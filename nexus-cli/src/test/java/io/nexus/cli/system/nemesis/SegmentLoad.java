@@ -30,6 +30,7 @@ final class SegmentLoad implements AutoCloseable {
     private final AtomicBoolean stopped = new AtomicBoolean();
     private final AtomicLong answered = new AtomicLong();
     private final Map<String, Long> failures = new ConcurrentSkipListMap<>();
+    private final Map<String, String> holders = new ConcurrentSkipListMap<>();
     private final Map<Integer, Workload.Pauses> pauses = new TreeMap<>();
     private final List<Thread> callers = new ArrayList<>();
 
@@ -69,7 +70,10 @@ final class SegmentLoad implements AutoCloseable {
                     .setPoolId(pool)
                     .build();
             try {
-                client.allocate(request).join();
+                String ip = client.allocate(request).join().getIp();
+                if (holders.putIfAbsent(ip, request.getSubscriberId()) != null) {
+                    failures.merge("an address was given twice: " + ip, 1L, Long::sum);
+                }
                 own.acknowledged(start);
                 answered.incrementAndGet();
             } catch (CompletionException e) {
@@ -90,6 +94,11 @@ final class SegmentLoad implements AutoCloseable {
 
     long answered() {
         return answered.get();
+    }
+
+    /** Returns the subscriber of each acknowledged address. */
+    Map<String, String> holders() {
+        return Map.copyOf(holders);
     }
 
     Map<String, Long> failures() {
