@@ -7,6 +7,7 @@ import io.nexus.cli.local.NodeProcess;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -18,11 +19,20 @@ import java.util.stream.Stream;
 public record DemoCluster(LocalCluster initial, NodeProcess joiner) {
     public static final int NODE_COUNT = 4;
 
-    /** Configures the nodes without starting them. The initial nodes must not list the joiner, or they would wait for it. */
+    /**
+     * Configures the nodes without starting them. The initial nodes must not list the joiner, or they would wait for it. With
+     * {@code cluster.auto_join}, a list of the initial nodes is complete, so {@code nexus doctor} does not warn of it.
+     */
     public static DemoCluster of(Path dir, int basePort, Path launcher) {
-        List<NodeProcess> all = new LocalCluster(NODE_COUNT, dir, basePort, launcher, Map.of()).nodes();
+        Map<String, String> settings = Map.of("NEXUS_AUTO_JOIN", "true");
+        int initial = NODE_COUNT - 1;
+        List<Integer> peerPorts = IntStream.range(0, initial)
+                .mapToObj(node -> basePort + 10 * node + 2)
+                .toList();
+        String name = "n" + NODE_COUNT;
         return new DemoCluster(
-                new LocalCluster(NODE_COUNT - 1, dir, basePort, launcher, Map.of()), all.get(NODE_COUNT - 1));
+                new LocalCluster(initial, dir, basePort, launcher, settings),
+                new NodeProcess(name, dir.resolve(name), basePort + 10 * initial, peerPorts, launcher, settings));
     }
 
     /** Returns the initial nodes and the joiner, whether or not they run. */

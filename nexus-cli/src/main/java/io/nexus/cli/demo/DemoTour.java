@@ -97,7 +97,7 @@ public final class DemoTour {
         }
     }
 
-    /** The ids of the three pools hash to the three segments, as {@link NodeJoin} needs. */
+    /** Each of the three segments gets one of the pools, as {@link NodeJoin} needs. */
     private List<Pool> createPools() {
         printer.heading("Create two IPv4 pools and an IPv6 pool");
         List<PoolSpec.Builder> specs = List.of(

@@ -6,9 +6,11 @@ import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.ClusterServiceGrpc;
 import io.nexus.api.v1.CreateJoinTokenRequest;
+import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.LookupRequest;
 import io.nexus.api.v1.LookupResponse;
 import io.nexus.api.v1.Pool;
+import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.SegmentStatus;
 import io.nexus.api.v1.StatusResponse;
 import io.nexus.cli.local.NodeProcess;
@@ -17,9 +19,11 @@ import io.nexus.cluster.membership.identity.JoinInstructionFile;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** Adds the fourth node, and checks that it answers a lookup from a replica that the CLSet feeds. */
+/** Adds the fourth node, and checks that it leads a pool, and that it answers a lookup from a replica that the CLSet feeds. */
 final class NodeJoin {
+    private static final String POOL = "growth";
     private static final String SUBSCRIBER = "after-the-join";
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
@@ -27,8 +31,11 @@ final class NodeJoin {
     /** The name of a read replica's role in the API. */
     private static final String READ_REPLICA = "follower";
 
-    /** Three segments have nine voters, and the new node takes two of these places. */
-    private static final int SEGMENTS_AS_VOTER = 2;
+    /** The ring gains a segment for the new node. */
+    private static final int SEGMENTS = DemoCluster.NODE_COUNT;
+
+    /** Four segments have twelve voters, and each node takes three of these places. */
+    private static final int SEGMENTS_AS_VOTER = 3;
 
     private final DemoCluster cluster;
     private final NodeProcess joiner;
@@ -42,24 +49,48 @@ final class NodeJoin {
         this.printer = printer;
     }
 
-    /** @param pools a pool in each segment, because the new node can remain a read replica of any of them */
-    void run(List<Pool> pools) throws InterruptedException {
+    /** @param earlierPools a pool in each of the first segments, because the new node can remain a read replica of any of them */
+    void run(List<Pool> earlierPools) throws InterruptedException {
         printer.heading("Add a fourth node, " + joiner.name() + ", with a join token");
         try (NexusClient initialNodes = new NexusClient(cluster.initial().servers(), CALL_TIMEOUT);
                 NexusClient newNode = new NexusClient(List.of(joiner.grpcAddress()), CALL_TIMEOUT)) {
             join(initialNodes);
+            if (!hasFinishedMoves(Polling.until(TIMEOUT, () -> newNode.status().join(), NodeJoin::hasFinishedMoves))) {
+                ledger.violation(joiner.name() + " did not become a voter of three out of four segments");
+                return;
+            }
+            List<Pool> pools = Stream.concat(earlierPools.stream(), Stream.of(createPool(initialNodes)))
+                    .toList();
             StatusResponse status = Polling.until(
                     TIMEOUT,
                     () -> newNode.status().join(),
-                    now -> hasFinishedMoves(now) && fedByClset(pools, now).isPresent());
+                    now -> leadsAny(pools, now) && fedByClset(pools, now).isPresent());
             pools.forEach(pool -> printRole(pool, status));
             Optional<Pool> replicated = fedByClset(pools, status);
-            if (hasFinishedMoves(status) && replicated.isPresent()) {
+            if (leadsAny(pools, status) && replicated.isPresent()) {
                 allocateAndLookUp(replicated.get(), initialNodes, newNode, status.getNodeId());
             } else {
-                ledger.violation(joiner.name() + " did not become a voter of two segments and a read replica of one");
+                ledger.violation(
+                        joiner.name() + " did not become the leader of one pool and a read replica of another");
             }
         }
+    }
+
+    private Pool createPool(NexusClient client) {
+        PoolSpec.Builder spec = PoolSpec.newBuilder().setId(POOL).setCidr("100.66.0.0/20");
+        Pool pool = client.createPool(
+                        CreatePoolRequest.newBuilder().setSpec(spec).build())
+                .join();
+        printer.line("the ring has gained segment %d, which gets the new pool %s", pool.getSegment(), POOL);
+        return pool;
+    }
+
+    private static boolean leadsAny(List<Pool> pools, StatusResponse status) {
+        return pools.stream().anyMatch(pool -> leads(pool, status));
+    }
+
+    private static boolean leads(Pool pool, StatusResponse status) {
+        return status.getSegments(pool.getSegment()).getOwner().equals(status.getNodeId());
     }
 
     /** Does the same as {@code nexus token create} and {@code nexus join}. */
@@ -83,7 +114,7 @@ final class NodeJoin {
                 .filter(segment -> segment.getSegment() != 0) // the meta group has no pools
                 .filter(segment -> segment.getMembersList().contains(status.getNodeId()))
                 .count();
-        return asVoter >= SEGMENTS_AS_VOTER && status.getMovesCount() == 0;
+        return status.getSegmentsCount() > SEGMENTS && asVoter >= SEGMENTS_AS_VOTER && status.getMovesCount() == 0;
     }
 
     private static Optional<Pool> fedByClset(List<Pool> pools, StatusResponse status) {
@@ -99,14 +130,16 @@ final class NodeJoin {
     private void printRole(Pool pool, StatusResponse status) {
         SegmentStatus segment = status.getSegments(pool.getSegment());
         printer.line(
-                "segment %d (%s): %s is a %s",
+                "segment %d (%s): %s is %s",
                 segment.getSegment(),
                 pool.getSpec().getId(),
                 joiner.name(),
                 segment.getRole().equals(READ_REPLICA)
-                        ? "read replica, and gets the leases from "
+                        ? "a read replica, and gets the leases from "
                                 + DemoCluster.nodeName(status, segment.getUpstream()) + " through the CLSet"
-                        : "voter, and gets the leases through Raft");
+                        : leads(pool, status)
+                                ? "the leader, and decides the allocations"
+                                : "a voter, and gets the leases through Raft");
     }
 
     private void allocateAndLookUp(Pool pool, NexusClient initialNodes, NexusClient newNode, String newNodeId)
