@@ -71,6 +71,6 @@ record ClusterConfiguration(RunningConfig running) implements PoolConfiguration 
     @Override
     public boolean isFull(String poolId) {
         RunningPool pool = running.pools.get(poolId);
-        return pool != null && pool.status().getUtilization() >= 1;
+        return pool != null && pool.status().getAddresses().getUsed() >= 1;
     }
 }

@@ -138,6 +138,24 @@ final class ConfigurationAdviceTest {
     }
 
     @Test
+    void poolWhoseAddressesAreReservedOrWithheld_doesNotTakeOverTheLogins() throws Exception {
+        String file = """
+                pools: [{id: roomy, cidr: 10.10.0.0/24}, {id: spare, range: 10.10.1.1-10.10.1.2}]
+                groups: [{id: rooms, pools: [spare, roomy]}]
+                isps: [{id: rooms, realm: rooms.example, pools: [rooms]}]
+                reservations: [{pool_id: spare, ip: 10.10.1.1, subscriber_id: shop}]
+                """;
+        apply(ExitCode.OK, file);
+        assertThat(login("ann@rooms.example")).contains("10.10.1.2");
+        assertThat(login("bob@rooms.example")).contains("10.10.0.2");
+        nexus.ok("release ann@rooms.example --pool spare");
+
+        assertThat(nexus.run(ExitCode.REFUSED, "pool update roomy --drain")).contains("UNSAFE_CHANGE");
+        assertThat(followAdvice(file.replace("[spare, roomy]", "[spare]"))).isEmpty();
+        assertThat(login("eve@rooms.example")).contains("10.10.0.3");
+    }
+
+    @Test
     void forcedDrain_isACriticalAlertUntilItsCommandEndsIt() throws Exception {
         apply(
                 ExitCode.OK,

@@ -44,24 +44,20 @@ public record LocalConfiguration(
 
     @Override
     public long allocated(String poolId) {
-        PoolUsage usage = usage(poolId);
+        PoolEntry pool = directory.byId(poolId);
+        PoolUsage usage = pool == null ? null : directory.usage(pool.instance());
         return usage == null ? 0 : usage.allocated();
     }
 
     @Override
     public boolean isFull(String poolId) {
-        PoolUsage usage = usage(poolId);
-        return usage != null && usage.utilization() >= 1;
+        PoolEntry pool = directory.byId(poolId);
+        return pool != null && directory.unitCounts(pool).room() == 0;
     }
 
     @Override
     public @Nullable PoolSpec containing(String space, Prefix address) {
         return specOf(directory.containing(space, address));
-    }
-
-    private @Nullable PoolUsage usage(String poolId) {
-        PoolEntry pool = directory.byId(poolId);
-        return pool == null ? null : directory.usage(pool.instance());
     }
 
     private static @Nullable PoolSpec specOf(@Nullable PoolEntry pool) {

@@ -23,7 +23,7 @@ public interface PoolConfiguration {
     /** Returns the number of the pool's allocations. */
     long allocated(String poolId);
 
-    /** Returns whether every address of the pool is allocated now. */
+    /** Returns whether the pool has no address for a new subscriber now, because each is leased, reserved or withheld. */
     boolean isFull(String poolId);
 
     default @Nullable PoolSpec containing(String space, Prefix address) {
