@@ -263,19 +263,18 @@ final class AnswersToPeopleTest {
     }
 
     @Test
-    void poolInUse_isNotDeleted_andTheAnswerSaysHowToEmptyIt() {
+    void poolInUse_isNotDeleted_andOnlyADrainingPoolGetsTheStepsThatEmptyIt() {
+        assertThat(run(ExitCode.REFUSED, "pool", "delete", "homes"))
+                .contains("still has 1 allocation.", "POOL_IN_USE", "docs/daily/renumber-pool.md")
+                .doesNotContain("--drain", "nexus disconnect");
+        run(ExitCode.OK, "pool", "update", "homes", "--drain");
         assertThat(run(ExitCode.REFUSED, "pool", "delete", "homes"))
                 .contains(
-                        "still has 1 allocation.",
-                        "POOL_IN_USE",
-                        "nexus pool update homes --drain",
+                        "The pool is draining",
                         "nexus disconnect --pool homes --apply",
                         "Never release an address that is in use",
                         "nexus allocations --pool homes",
-                        "nexus pool delete homes");
-        run(ExitCode.OK, "pool", "update", "homes", "--drain");
-        assertThat(run(ExitCode.REFUSED, "pool", "delete", "homes"))
-                .contains("The pool is draining", "nexus allocations --pool homes")
+                        "nexus pool delete homes")
                 .doesNotContain("--drain");
     }
 

@@ -66,14 +66,16 @@ final class PoolDeleteCommand implements Callable<Integer> {
         if (pool.getAllocated() == 0) {
             return ""; // A pool group or an ISP refers to the pool.
         }
-        String drain = pool.getSpec().getDraining()
-                ? "The pool is draining: it makes no new allocations, but existing leases can be renewed."
-                : "Stop new allocations:    nexus pool update " + id + " --drain";
+        if (!pool.getSpec().getDraining()) {
+            // The AAA server or an API client may name the pool, so no check can show that a drain would stop no login.
+            return System.lineSeparator() + "Logins may still need the pool. Give them another pool before you drain"
+                    + " this one or end its sessions (docs/daily/renumber-pool.md).";
+        }
         return String.join(
                 System.lineSeparator(),
                 "",
-                drain,
-                "End its RADIUS sessions: nexus disconnect --pool " + id + " --apply",
+                "The pool is draining: it makes no new allocations, but existing leases can be renewed.",
+"End its RADIUS sessions: nexus disconnect --pool " + id + " --apply",
                 "List what remains:       nexus allocations --pool " + id,
                 "Release unused ones:     nexus release SUBSCRIBER --all --pool " + id,
                 "Delete the empty pool:   nexus pool delete " + id,
