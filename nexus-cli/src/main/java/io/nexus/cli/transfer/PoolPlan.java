@@ -1,5 +1,8 @@
 package io.nexus.cli.transfer;
 
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.Set;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.NexusClientException;
@@ -136,10 +139,11 @@ public final class PoolPlan {
         }
     }
 
+    /** The deletion is forced, because the RADIUS clients file may name a pool that did not exist before the import. */
     private static void delete(NexusClient client, String id, NexusClientException refusal) {
         try {
             Responses.await(
-                    client.deletePool(DeletePoolRequest.newBuilder().setId(id).build()));
+                    client.deletePool(DeletePoolRequest.newBuilder().setId(id).setForce(true).build()));
         } catch (NexusClientException failure) {
             throw new CommandException(
                     ExitCode.of(refusal),
@@ -229,11 +233,29 @@ public final class PoolPlan {
     public void drain(NexusClient client) {
         List<PoolSpec> ready = new ArrayList<>(toDrain);
         missing.stream().filter(PoolSpec::getDraining).forEach(ready::add);
-        for (PoolSpec pool : ready) {
+        Set<String> ownIds = Stream.concat(missing.stream(), unfinished.stream())
+                .map(PoolSpec::getId)
+                .collect(Collectors.toSet());
+        ready.forEach(pool -> drain(client, pool.getId(), ownIds.contains(pool.getId())));
+    }
+
+    /** @param isOwn true if an import has created the pool. It served no login before, so its drain is forced. */
+    private static void drain(NexusClient client, String id, boolean isOwn) {
+        try {
             Responses.await(client.updatePool(UpdatePoolRequest.newBuilder()
-                    .setSpec(PoolSpec.newBuilder().setId(pool.getId()).setDraining(true))
+                    .setSpec(PoolSpec.newBuilder().setId(id).setDraining(true))
                     .addFields("draining")
+                    .setForce(isOwn)
                     .build()));
+        } catch (NexusClientException refusal) {
+            if (!Reason.UNSAFE_CHANGE.name().equals(refusal.reason())) {
+                throw refusal;
+            }
+            throw new CommandException(
+                    ExitCode.REFUSED,
+                    "The rows are imported, but pool " + id + " stays open, because its drain would stop logins. Give"
+                            + " those logins another pool (docs/daily/renumber-pool.md), and run the import again.",
+                    refusal);
         }
     }
 

@@ -169,6 +169,26 @@ final class ConfigurationAdviceTest {
     }
 
     @Test
+    void import_drainsItsOwnPool_butNoOtherThatLoginsNeed() throws Exception {
+        Path export = dir.resolve("export.jsonl");
+        String draining = "{\"pool\":{\"id\":\"%s\",\"cidr\":\"%s\",\"draining\":true}}";
+        send("POST", "pools", Map.of("id", "own", "cidr", "10.11.0.0/24", "metadata", Map.of("import.unfinished", "true")));
+        nexus.ok("pool create needed --cidr 10.11.1.0/24");
+        nexus.ok("isp set own --realm own.example --pool own");
+        nexus.ok("isp set needed --realm needed.example --pool needed");
+        nexus.ok("pool update own --drain --force");
+
+        nexus.ok("import --apply", Files.writeString(export, draining.formatted("own", "10.11.0.0/24")));
+        assertThat(login("ann@own.example")).contains("POOL_DRAINING");
+
+        Files.writeString(export, draining.formatted("needed", "10.11.1.0/24"));
+        assertThat(nexus.run(ExitCode.REFUSED, "import --apply --drain", export))
+                .contains("pool needed stays open")
+                .doesNotContain("--force");
+        assertThat(login("ann@needed.example")).contains(ADDRESS);
+    }
+
+    @Test
     void secondPoolOfAnIsp_isAWarningEverywhere_untilBothAreInAGroup() throws Exception {
         String file = """
                 pools: [{id: first, range: 10.5.0.1-10.5.0.1}, {id: next, cidr: 10.5.1.0/24}]
