@@ -7,16 +7,25 @@ import io.nexus.server.mapping.PoolMapper;
 import io.nexus.server.service.check.ConfigurationChange;
 import io.nexus.server.service.check.LoginRoute;
 import io.nexus.server.service.check.PoolConfiguration;
+import io.nexus.server.service.check.PoolsByAddress;
 import io.nexus.server.service.pool.IspService;
 import io.nexus.server.service.pool.PoolRequestValidator;
 import io.nexus.statemachine.model.IspSpec;
 import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.Prefix;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Presents what the command has read from the cluster to the server's checks of a configuration. */
-record ClusterConfiguration(RunningConfig running) implements PoolConfiguration {
+final class ClusterConfiguration implements PoolConfiguration {
+    private final RunningConfig running;
+    private final PoolsByAddress byAddress;
+
+    ClusterConfiguration(RunningConfig running) {
+        this.running = running;
+        this.byAddress = new PoolsByAddress(pools());
+    }
 
     /** Returns the configuration once the files are applied. A file does not end a drain. */
     ConfigurationChange with(DesiredConfig desired) {
@@ -72,5 +81,10 @@ record ClusterConfiguration(RunningConfig running) implements PoolConfiguration 
     public boolean isFull(String poolId) {
         RunningPool pool = running.pools.get(poolId);
         return pool != null && pool.status().getAddresses().getUsed() >= 1;
+    }
+
+    @Override
+    public @Nullable PoolSpec containing(String space, Prefix address) {
+        return byAddress.containing(space, address);
     }
 }

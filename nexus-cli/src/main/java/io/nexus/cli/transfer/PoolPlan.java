@@ -1,8 +1,5 @@
 package io.nexus.cli.transfer;
 
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import java.util.Set;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.NexusClientException;
@@ -23,7 +20,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -142,8 +142,8 @@ public final class PoolPlan {
     /** The deletion is forced, because the RADIUS clients file may name a pool that did not exist before the import. */
     private static void delete(NexusClient client, String id, NexusClientException refusal) {
         try {
-            Responses.await(
-                    client.deletePool(DeletePoolRequest.newBuilder().setId(id).setForce(true).build()));
+            Responses.await(client.deletePool(
+                    DeletePoolRequest.newBuilder().setId(id).setForce(true).build()));
         } catch (NexusClientException failure) {
             throw new CommandException(
                     ExitCode.of(refusal),

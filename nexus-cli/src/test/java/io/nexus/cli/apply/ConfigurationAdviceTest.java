@@ -172,7 +172,10 @@ final class ConfigurationAdviceTest {
     void import_drainsItsOwnPool_butNoOtherThatLoginsNeed() throws Exception {
         Path export = dir.resolve("export.jsonl");
         String draining = "{\"pool\":{\"id\":\"%s\",\"cidr\":\"%s\",\"draining\":true}}";
-        send("POST", "pools", Map.of("id", "own", "cidr", "10.11.0.0/24", "metadata", Map.of("import.unfinished", "true")));
+        send(
+                "POST",
+                "pools",
+                Map.of("id", "own", "cidr", "10.11.0.0/24", "metadata", Map.of("import.unfinished", "true")));
         nexus.ok("pool create needed --cidr 10.11.1.0/24");
         nexus.ok("isp set own --realm own.example --pool own");
         nexus.ok("isp set needed --realm needed.example --pool needed");

@@ -75,7 +75,7 @@ final class PoolDeleteCommand implements Callable<Integer> {
                 System.lineSeparator(),
                 "",
                 "The pool is draining: it makes no new allocations, but existing leases can be renewed.",
-"End its RADIUS sessions: nexus disconnect --pool " + id + " --apply",
+                "End its RADIUS sessions: nexus disconnect --pool " + id + " --apply",
                 "List what remains:       nexus allocations --pool " + id,
                 "Release unused ones:     nexus release SUBSCRIBER --all --pool " + id,
                 "Delete the empty pool:   nexus pool delete " + id,

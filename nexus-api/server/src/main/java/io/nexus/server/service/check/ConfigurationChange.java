@@ -20,12 +20,16 @@ public final class ConfigurationChange implements PoolConfiguration {
     private final Map<String, @Nullable List<String>> groups = new LinkedHashMap<>();
     private final Map<String, @Nullable IspSpec> isps = new LinkedHashMap<>();
 
+    /** The index of the changed pools; null until it is needed. */
+    private @Nullable PoolsByAddress changedByAddress;
+
     public ConfigurationChange(PoolConfiguration before) {
         this.before = before;
     }
 
     public ConfigurationChange setPool(String id, @Nullable PoolSpec pool) {
         pools.put(id, pool);
+        changedByAddress = null;
         return this;
     }
 
@@ -77,11 +81,12 @@ public final class ConfigurationChange implements PoolConfiguration {
     }
 
     private Stream<ConfigurationProblem> poolProblems() {
-        Stream<PoolSpec> withGatewayInChangedPool = pools.isEmpty()
-                ? Stream.empty()
-                : unchangedPools().filter(pool -> {
+        Stream<PoolSpec> withGatewayInChangedPool = before.withGatewayIn(changedPools())
+                .filter(pool -> {
                     Prefix gateway = pool.gateway();
-                    return gateway != null && changedPoolContaining(pool.space(), gateway) != null;
+                    return gateway != null
+                            && !pools.containsKey(pool.id())
+                            && changedPoolContaining(pool.space(), gateway) != null;
                 });
         return Stream.concat(changedPools(), withGatewayInChangedPool)
                 .flatMap(pool -> PoolChecks.problems(pool, this))
@@ -111,15 +116,11 @@ public final class ConfigurationChange implements PoolConfiguration {
         return pools.values().stream().filter(Objects::nonNull);
     }
 
-    private Stream<PoolSpec> unchangedPools() {
-        return before.pools().filter(pool -> !pools.containsKey(pool.id()));
-    }
-
     private @Nullable PoolSpec changedPoolContaining(String space, Prefix address) {
-        return changedPools()
-                .filter(pool -> pool.space().equals(space) && pool.contains(address))
-                .findFirst()
-                .orElse(null);
+        if (changedByAddress == null) {
+            changedByAddress = new PoolsByAddress(changedPools());
+        }
+        return changedByAddress.containing(space, address);
     }
 
     @Override
@@ -134,7 +135,7 @@ public final class ConfigurationChange implements PoolConfiguration {
 
     @Override
     public Stream<PoolSpec> pools() {
-        return Stream.concat(unchangedPools(), changedPools());
+        return Stream.concat(before.pools().filter(pool -> !pools.containsKey(pool.id())), changedPools());
     }
 
     @Override

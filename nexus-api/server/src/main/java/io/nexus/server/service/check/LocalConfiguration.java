@@ -60,6 +60,12 @@ public record LocalConfiguration(
         return specOf(directory.containing(space, address));
     }
 
+    @Override
+    public Stream<PoolSpec> withGatewayIn(Stream<PoolSpec> others) {
+        return others.flatMap(other -> directory.withOutsideGatewayIn(other.space(), other.addresses()).stream())
+                .map(PoolEntry::spec);
+    }
+
     private static @Nullable PoolSpec specOf(@Nullable PoolEntry pool) {
         return pool == null ? null : pool.spec();
     }

@@ -26,10 +26,12 @@ public interface PoolConfiguration {
     /** Returns whether the pool has no address for a new subscriber now, because each is leased, reserved or withheld. */
     boolean isFull(String poolId);
 
-    default @Nullable PoolSpec containing(String space, Prefix address) {
-        return pools().filter(pool -> pool.space().equals(space) && pool.contains(address))
-                .findFirst()
-                .orElse(null);
+    @Nullable
+    PoolSpec containing(String space, Prefix address);
+
+    /** Returns at least the pools whose default gateway lies outside their own addresses and inside one of these pools. */
+    default Stream<PoolSpec> withGatewayIn(Stream<PoolSpec> others) {
+        return pools();
     }
 
     /** Returns the pool ids of a pool group, or else the id itself. */

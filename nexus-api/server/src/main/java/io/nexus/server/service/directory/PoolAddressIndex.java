@@ -1,15 +1,19 @@
 package io.nexus.server.service.directory;
 
+import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Indexes pools by address space and first address. Allows one writer at a time and any number of readers. */
+/** Indexes pools by address space and one address of each pool. Allows one writer at a time and any number of readers. */
 final class PoolAddressIndex {
     /**
      * The number of preceding pools that a search examines. Pools of one address space overlap only while this node
@@ -18,25 +22,45 @@ final class PoolAddressIndex {
     private static final int NEIGHBOURS_MAX = 16;
 
     private static final Comparator<Key> ORDER =
-            Comparator.comparing(Key::first).thenComparing(Key::instance, Integer::compareUnsigned);
+            Comparator.comparing(Key::address).thenComparing(Key::instance, Integer::compareUnsigned);
 
     private final Map<String, ConcurrentSkipListMap<Key, PoolEntry>> spaces = new ConcurrentHashMap<>();
 
-    private record Key(Prefix first, int instance) {}
+    private final Function<PoolSpec, @Nullable Prefix> addressOf;
 
-    void put(PoolEntry pool) {
-        spaces.computeIfAbsent(pool.spec().space(), space -> new ConcurrentSkipListMap<>(ORDER))
-                .put(keyOf(pool), pool);
+    private record Key(Prefix address, int instance) {}
+
+    /** @param addressOf returns null for a pool that the index leaves out */
+    PoolAddressIndex(Function<PoolSpec, @Nullable Prefix> addressOf) {
+        this.addressOf = addressOf;
     }
 
-    void remove(PoolEntry pool) {
-        ConcurrentSkipListMap<Key, PoolEntry> pools = spaces.get(pool.spec().space());
-        if (pools != null) {
-            pools.remove(keyOf(pool));
+    void put(PoolEntry pool) {
+        Prefix address = addressOf.apply(pool.spec());
+        if (address != null) {
+            spaces.computeIfAbsent(pool.spec().space(), space -> new ConcurrentSkipListMap<>(ORDER))
+                    .put(new Key(address, pool.instance()), pool);
         }
     }
 
-    /** Returns the newest pool of the address space that contains the prefix and matches the predicate. */
+    void remove(PoolEntry pool) {
+        Prefix address = addressOf.apply(pool.spec());
+        ConcurrentSkipListMap<Key, PoolEntry> pools = spaces.get(pool.spec().space());
+        if (address != null && pools != null) {
+            pools.remove(new Key(address, pool.instance()));
+        }
+    }
+
+    /** Returns the pools of the address space whose indexed address lies in the range. */
+    List<PoolEntry> inRange(String space, AddressRange range) {
+        ConcurrentSkipListMap<Key, PoolEntry> pools = spaces.get(space);
+        return pools == null
+                ? List.of()
+                : List.copyOf(pools.subMap(new Key(range.first(), 0), true, new Key(range.last(), -1), true)
+                        .values());
+    }
+
+    /** Returns the newest pool of the address space that contains the prefix and matches the predicate. Needs an index of first addresses. */
     @Nullable
     PoolEntry newest(String space, Prefix prefix, Predicate<PoolEntry> condition) {
         ConcurrentSkipListMap<Key, PoolEntry> pools = spaces.get(space);
@@ -55,9 +79,5 @@ final class PoolAddressIndex {
             below = pools.lowerEntry(below.getKey());
         }
         return newest;
-    }
-
-    private static Key keyOf(PoolEntry pool) {
-        return new Key(pool.spec().addresses().first(), pool.instance());
     }
 }

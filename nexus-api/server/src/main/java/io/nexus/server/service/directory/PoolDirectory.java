@@ -3,6 +3,7 @@ package io.nexus.server.service.directory;
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.nexus.statemachine.command.SyncCommand;
+import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.PoolEntry;
@@ -65,6 +66,11 @@ public interface PoolDirectory {
 
     /** Returns all pools of the catalogue, ordered by id. */
     List<PoolEntry> all();
+
+    /** Returns at least the pools of the address space whose default gateway lies in the range, but outside their own addresses. */
+    default List<PoolEntry> withOutsideGatewayIn(String space, AddressRange range) {
+        return inSpace(space);
+    }
 
     /** Returns the pools of one address space, in the order of {@link #all}. */
     default List<PoolEntry> inSpace(String space) {

@@ -10,6 +10,7 @@ import io.nexus.crdt.Step;
 import io.nexus.statemachine.codec.PoolEntryCodec;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.AddressPlan;
+import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.PoolEntry;
@@ -102,7 +103,9 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     private final Set<Integer> awaitingRestore = ConcurrentHashMap.newKeySet();
 
     private final Map<Integer, PoolEntry> indexed = new ConcurrentHashMap<>();
-    private final PoolAddressIndex addressIndex = new PoolAddressIndex();
+    private final PoolAddressIndex addressIndex =
+            new PoolAddressIndex(pool -> pool.addresses().first());
+    private final PoolAddressIndex outsideGateways = new PoolAddressIndex(StorePoolDirectory::outsideGateway);
     private final CatalogueDirectory catalogueDirectory = new CatalogueDirectory();
     private final BngDirectory bngs = new BngDirectory();
     private final ReservationDirectory reservations = new ReservationDirectory();
@@ -211,6 +214,11 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     }
 
     @Override
+    public List<PoolEntry> withOutsideGatewayIn(String space, AddressRange range) {
+        return outsideGateways.inRange(space, range);
+    }
+
+    @Override
     public boolean isClusterEmpty() {
         return sortedById.isEmpty();
     }
@@ -226,6 +234,11 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     /** Returns the number of the catalogue's pools in each segment. */
     public Map<Integer, Integer> countsBySegment() {
         return Map.copyOf(countsBySegment);
+    }
+
+    private static @Nullable Prefix outsideGateway(PoolSpec pool) {
+        Prefix gateway = pool.gateway();
+        return gateway == null || pool.contains(gateway) ? null : gateway;
     }
 
     private void count(@Nullable PoolEntry pool, int change) {
@@ -547,12 +560,18 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
             PoolEntry before = catalogue.remove(instance);
             count(before, -1);
             if (before != null) {
+                outsideGateways.remove(before);
                 byId.remove(before.spec().id(), before);
                 sortedById.remove(before.spec().id(), before);
             }
         } else {
             PoolEntry pool = PoolEntryCodec.decode(ByteBuffer.wrap(value));
-            count(catalogue.put(instance, pool), -1);
+            PoolEntry before = catalogue.put(instance, pool);
+            if (before != null) {
+                outsideGateways.remove(before);
+            }
+            outsideGateways.put(pool);
+            count(before, -1);
             count(pool, 1);
             byId.put(pool.spec().id(), pool);
             sortedById.put(pool.spec().id(), pool);
