@@ -98,7 +98,7 @@ public final class DesiredConfig {
                                     pools,
                                     running.pools,
                                     old -> old.owned().space().equals(pool.value.space())
-                                            && old.owned().addresses().overlaps(pool.value.addresses())));
+                                            && old.settled().addresses().equals(pool.value.addresses())));
                 });
         files.requireNoErrors();
         running.groups.forEach((id, group) -> {

@@ -258,6 +258,9 @@ final class ApplyCommandTest {
 
         assertThat(apply(ExitCode.USAGE, text.replace("first", "second")))
                 .contains("meant to rename first, keep its id");
+        assertThat(apply(ExitCode.USAGE, "pools: [{id: wider, cidr: 10.30.0.0/23}]"))
+                .contains("overlaps")
+                .doesNotContain("rename");
         assertThat(apply(ExitCode.USAGE, text.replace("former", "later")))
                 .contains("meant to rename former, keep its id");
     }
