@@ -29,6 +29,7 @@ final class AdviceInventoryTest {
             "doctor",
             "explain online",
             "export --format=config",
+            "isp list",
             "key list",
             "pool list",
             "pool show others",

@@ -6,7 +6,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a test that provokes a condition, follows the printed advice with {@link OperatorShell#follow}, and checks that the
+ * Marks a test that provokes a condition, follows the printed advice, and checks that the
  * condition ends. {@link AdviceInventoryTest} requires such a test for each printed command that changes something.
  */
 @Retention(RetentionPolicy.RUNTIME)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.nexus.cli.advice.FollowsAdvice;
 import io.nexus.cli.command.NodeCommands;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.local.EmbeddedNode;
@@ -72,6 +73,7 @@ final class ConfigurationAdviceTest {
     }
 
     @Test
+    @FollowsAdvice("PoolRemovalAdvice: pool update")
     void drain_isAdvisedOnlyOnceAnotherPoolTakesTheLogins() throws Exception {
         String file =
                 "pools: [%s]\ngroups: [{id: move, pools: [%s]}]\nisps: [{id: move, realm: move.example, pools: [move]}]";
@@ -156,6 +158,7 @@ final class ConfigurationAdviceTest {
     }
 
     @Test
+    @FollowsAdvice("RouteChecks: pool update")
     void forcedDrain_isACriticalAlertUntilItsCommandEndsIt() throws Exception {
         apply(
                 ExitCode.OK,
@@ -192,6 +195,7 @@ final class ConfigurationAdviceTest {
     }
 
     @Test
+    @FollowsAdvice({"RouteChecks: group create", "RouteChecks: isp set"})
     void secondPoolOfAnIsp_isAWarningEverywhere_untilBothAreInAGroup() throws Exception {
         String file = """
                 pools: [{id: first, range: 10.5.0.1-10.5.0.1}, {id: next, cidr: 10.5.1.0/24}]
@@ -224,6 +228,7 @@ final class ConfigurationAdviceTest {
     }
 
     @Test
+    @FollowsAdvice("PoolChecks: pool update")
     void defaultGatewayInAnotherPool_mustBeExcludedThere() throws Exception {
         String south = "{id: south, range: 10.7.4.1-10.7.4.254, gateway: 10.7.3.1}";
         String north = "{id: north, range: 10.7.3.1-10.7.3.254}";
