@@ -1,0 +1,232 @@
+#!/usr/bin/env python3
+"""Measures how the CPU time of each RPC, route and command grows with the pools and the BNGs, on one node.
+
+The operations come from the .proto files and from the generated references, so a new one is measured without a change here.
+The script prints the node's CPU milliseconds for each operation at three sizes, with the largest increase first. It needs Linux
+and curl with HTTP/2, and uses four ports from --port on.
+"""
+import argparse
+import http.client
+import json
+import os
+import re
+import shlex
+import signal
+import statistics
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
+from pathlib import Path
+from typing import Any
+from urllib.parse import urlencode
+
+ROOT = Path(__file__).resolve().parents[2]
+SIZES = [(100, 20), (10_000, 20), (10_000, 500)]  # pools and BNGs
+
+# These change the cluster's members or clock, restore or repair data, need credentials or files, never end, or call no node.
+SKIPPED = re.compile(
+    r"(Recovery|Restore|Clock|Credential|Membership|Stream|Watch)Service/|/(Join|CreateJoinToken|\w+Node|FinalizeUpgrade|RepairPool)$"
+    r"|/(watch|repair)$|^nexus (watch|init|cert|key|serve|token|join|drain|leave|remove|clock|upgrade finalize|import|restore|segment"
+    r"|demo|bench|archive|completion|help|apply|backup|bng sync|pool (share|learn|resume))")
+# The order in which an object's operations can succeed. All others come between the second and the third.
+ORDER = [r"(?i)create|put|offer|POST /api/v1/(pools|groups)$| set$| add$", r"(?i)allocate$|POST /api/v1/allocations$|/Reserve|POST.*reservations",
+         r"(?i)release|decline|unreserve|remove", r"(?i)delete(?!.*pool)", r"(?i)delete"]
+
+# A call gets these values for those of its fields that it has. {n} is the number of the call, so that each write is a new one.
+Fields = dict[str, Any]
+SAMPLES: Fields = {"subscriber_id": "user-{n}", "subscriber": "user-{n}", "pool_id": "homes", "pool": "homes"}
+SYNC: Fields = {"gateway_id": "bng-0", "process_id": "bench"}
+RADIUS: Fields = {"NAS-Identifier": "bng-1", "User-Name": "radius-{n}", "Acct-Session-Id": "{n}"}
+NEW_POOL: Fields = {"id": "new-{n}", "cidr": "172.{n}.0/24"}
+# The fields of the operations that need others. The last match wins, and None leaves a sample out.
+FIELDS: list[tuple[str, Fields]] = [
+    (r"/List(Allocations|Blocks|Events|Refusals)|/Stream|GET /api/v1/(allocations|blocks|events|refusals)$", dict.fromkeys(SAMPLES)),
+    (r"Sync|/sync", SYNC),
+    (r"RequestTable", {"gateway_id": "bng-0"}),
+    (r"ReleaseGateway|/gateways/", {"gateway_id": "idle", "gateway": "idle", "pool_id": None}),
+    (r"ByIP|WhoHad|(?i:explain)|Disconnect|by-ip|history", dict.fromkeys(SAMPLES) | {"ip": "100.64.0.2"}),
+    (r"(?i)search", {"text": "jane", "q": "jane", "query": "jane"}),
+    (r"KeyspaceService/Get", {"key": "/nexus/pools/homes/config"}),
+    (r"KeyspaceService/List|/keys", {"path": "/nexus/pools"}),
+    (r"Listing$", {"bng": "bng-1"}),
+    (r"GetPool|GetUsage|GetAddressMap|/pools/", {"id": "homes"}),
+    (r"/Reserve|/Unreserve|(POST|DELETE).*reservations", {"ip": "100.{n}.9"}),
+    (r"CreatePool", {"spec": NEW_POOL}),
+    (r"UpdatePool", {"spec": {"id": "new-{n}", "draining": 1}, "fields": ["draining"]}),
+    (r"DeletePool|POST /api/v1/pools$|DELETE /api/v1/pools/{id}$", NEW_POOL),
+    (r"PATCH", {"id": "new-{n}", "draining": True}),
+    (r"Group$|groups", {"id": "group-{n}", "pools": ["new-{n}"]}),
+    (r"Isp$|isps/", {"id": "isp-{n}", "isp": {"id": "isp-{n}"}}),
+    (r"/(Put|Get|Delete)(Subscriber|Session|Device)|(devices|subscribers)/", {"id": "user-{n}"}
+     | {name: {"id": "user-{n}", "subscriber_id": "user-{n}"} for name in ("subscriber", "session", "device")}),
+    (r"radius/access", RADIUS),
+    (r"radius/accounting", RADIUS | {"Acct-Status-Type": "Start", "Framed-IP-Address": "100.{n}.7"}),
+]
+
+
+def fields_of(operation: str, number: str) -> Fields:
+    fields = dict(SAMPLES)
+    for pattern, more in FIELDS:
+        fields |= more if re.search(pattern, operation) else {}
+    numbered: Fields = json.loads(json.dumps(fields).replace("{n}", number))
+    return {name: value for name, value in numbered.items() if value is not None}
+
+
+def varint(value: int) -> bytes:
+    return bytes([value]) if value < 128 else bytes([value & 127 | 128]) + varint(value >> 7)
+
+
+class Node:
+    """One node on loopback, and the three ways to call it. Each call returns the empty string, or else its error."""
+
+    def __init__(self, launcher: str, directory: Path, port: int) -> None:
+        self.launcher, self.directory, self.port = launcher, directory, port
+        self.protos = re.sub(r"//.*", "", "".join(path.read_text() for path in sorted(ROOT.glob("nexus-api/src/main/protobuf/nexus/v1/*.proto"))))
+        self.routes = (ROOT / "docs/reference/routes.md").read_text()
+        settings = {f"NEXUS_{name}_ADDR": f"127.0.0.1:{port + offset}" for offset, name in enumerate(("GRPC", "HTTP", "PEER", "RAFT"))}
+        # The C2 compiler would use more CPU time than the calls.
+        settings |= {"NEXUS_PEER_ID": "n1", "NEXUS_DATA_DIR": str(directory / "n1"), "NEXUS_JAVA_OPTS": "-XX:TieredStopAtLevel=1"}
+        with open(directory / "n1.log", "wb") as log:
+            self.process = subprocess.Popen([launcher, "serve"], env=os.environ | settings, stdout=log, stderr=log)
+
+    def cpu_seconds(self) -> float:
+        return time.clock_gettime(~self.process.pid << 3 | 2)  # the clock that clock_getcpuclockid(3) returns
+
+    def encode(self, message: str, fields: Fields) -> bytes:
+        """Encodes those of the fields that the Protocol Buffers message has."""
+        body = re.split(r"\bmessage ", self.protos.split(f"message {message} {{")[1])[0]
+        encoded = b""
+        for kind, name, number in re.findall(r"(\w+) (\w+) = (\d+)", body):
+            values = fields.get(name, [])
+            for value in values if isinstance(values, list) else [values]:
+                if isinstance(value, int):
+                    encoded += varint(int(number) << 3) + varint(value)
+                elif isinstance(value, str) == (kind == "string"):
+                    data = value.encode() if isinstance(value, str) else self.encode(kind, value)
+                    encoded += varint(int(number) << 3 | 2) + varint(len(data)) + data
+        return encoded
+
+    def rpc(self, name: str, request: str, number: str) -> str:
+        data = self.encode(request, fields_of(name, number))
+        headers = self.directory / "headers"
+        subprocess.run(["curl", "-s", "--http2-prior-knowledge", "--noproxy", "*", "-m", "30", "-D", str(headers), "--data-binary", "@-",
+                        "-H", "content-type: application/grpc", "-H", "te: trailers", f"http://127.0.0.1:{self.port}/nexus.v1.{name}"],
+                       input=b"\0" + len(data).to_bytes(4, "big") + data, capture_output=True)
+        message = re.search(r"grpc-message: (.*)", headers.read_text())
+        return "" if "grpc-status: 0" in headers.read_text() else message[1] if message else "no status"
+
+    def http(self, method: str, path: str, body: Fields | None = None) -> str:
+        connection = http.client.HTTPConnection("127.0.0.1", self.port + 1, timeout=30)
+        connection.request(method, path, None if body is None else json.dumps(body), {"Content-Type": "application/json"})
+        response = connection.getresponse()
+        text = response.read()
+        connection.close()
+        return "" if response.status < 300 else f"{response.status} {text.decode()}"
+
+    def route(self, name: str, section: str, number: str) -> str:
+        fields = fields_of(name, number)
+        method, path = name.split()
+        query = {key: fields[key] for key in re.findall(r"^\| `(\w+)`.* \| query", section, re.M) if key in fields}
+        body = None
+        if schema := re.search(r"Request body: \[(\w+)\]", section):
+            table = self.routes.split(f"\n### {schema[1]}\n")[1].split("\n#")[0]
+            body = {key: fields[key] for key in re.findall(r"^\| `(\w+)`", table, re.M) if key in fields and f"{{{key}}}" not in path}
+        if "/radius/" in path and method == "POST":
+            body = {key: value for key, value in fields.items() if key[0].isupper()}
+        path = re.sub(r"{(\w+)}", lambda match: str(fields.get("subscriber_id" if match[1] == "subscriber" else match[1])), path)
+        return self.http(method, f"{path}?{urlencode(query)}" if query else path, body)
+
+    def command(self, example: str, number: str = "") -> str:
+        done = subprocess.run([self.launcher, *shlex.split(example)[1:], "--server", f"127.0.0.1:{self.port}"], cwd=self.directory,
+                              stdin=subprocess.DEVNULL, capture_output=True, text=True)
+        return "" if done.returncode == 0 else f"exit code {done.returncode} {done.stderr}"
+
+    def operations(self) -> Iterator[tuple[str, Callable[[str], str]]]:
+        for service, body in re.findall(r"service (\w+) {(.*?)\n}", self.protos, re.S):
+            for method, request in re.findall(r"rpc (\w+)\((?:stream )?(\w+)\)", body):
+                yield f"{service}/{method}", partial(self.rpc, f"{service}/{method}", request)
+        for name, section in re.findall(r"^### ([A-Z]+ /\S*)\n(.*?)(?=^#)", self.routes, re.S | re.M):
+            yield name, partial(self.route, name, section)
+        commands = (ROOT / "docs/reference/commands.md").read_text()
+        names = re.findall(r"^#+ (nexus .*)", commands, re.M)
+        for name in (name for name in names if not any(other.startswith(name + " ") for other in names)):
+            example = re.search(rf"^{name}( .*)?$", commands, re.M)
+            yield name, partial(self.command, example[0] if example else name)
+
+
+def grow(node: Node, before: tuple[int, int], size: tuple[int, int]) -> None:
+    """Adds pools and BNGs. Each BNG has five sessions in one pool. Every second one synchronizes, and the others use RADIUS."""
+    def add_pool(number: int) -> str:
+        return node.http("POST", "/api/v1/pools", {"id": f"pool-{number}", "cidr": f"10.{number >> 8}.{number & 255}.0/24"})
+
+    def add_bng(number: int) -> str:
+        name, pool = f"bng-{number}", number % size[0]
+        if number % 2:
+            return "".join(node.http("POST", "/api/v1/radius/accounting", {
+                "Acct-Status-Type": "Start", "NAS-Identifier": name, "User-Name": f"{name}-{host}", "Acct-Session-Id": str(host),
+                "Framed-IP-Address": f"10.{pool >> 8}.{pool & 255}.{host}"}) for host in range(10, 15))
+        return node.http("POST", "/sync", SYNC | {"gateway_id": name}) + "".join(node.http("POST", "/api/v1/allocations", {
+            "pool_id": f"pool-{pool}", "subscriber_id": f"{name}-{host}", "gateway_id": name}) for host in range(5))
+
+    with ThreadPoolExecutor(32) as threads:
+        for add, numbers in ((add_pool, range(before[0], size[0])), (add_bng, range(before[1], size[1]))):
+            if error := next(filter(None, threads.map(add, numbers)), None):
+                sys.exit(f"bench/growth: {error}")
+
+
+def measure(node: Node, only: str, calls: int) -> None:
+    def rank(name: str) -> float:
+        return next((index for index, pattern in enumerate(ORDER) if re.search(pattern, name)), 1.5)
+
+    operations = sorted((each for each in node.operations() if re.search(only, each[0]) and not SKIPPED.search(each[0])),
+                        key=lambda each: rank(each[0]))
+    if error := (node.command("nexus status --wait 60") or node.http("POST", "/api/v1/pools", {"id": "homes", "cidr": "100.64.0.0/10"})
+                 or node.http("POST", "/api/v1/allocations", {"pool_id": "homes", "subscriber_id": "jane"})):
+        sys.exit(f"bench/growth: {error}")
+    millis: dict[str, list[float]] = {name: [] for name, _ in operations}
+    errors: dict[str, str] = {}
+    for stage, size in enumerate(SIZES):
+        grow(node, SIZES[stage - 1] if stage else (0, 0), size)
+        time.sleep(1)
+        began = node.cpu_seconds()
+        time.sleep(2)
+        idle = (node.cpu_seconds() - began) / 2
+        print(f"{size[0]} pools, {size[1]} BNGs: the idle node uses {1000 * idle:.0f} ms per second", file=sys.stderr)
+        for name, call in operations:
+            # The RPCs, the routes and the routes without a version each work on their own objects.
+            family = 0 if "Service/" in name else 1 if "/api/" in name else 2
+            samples = []
+            for number in range(1 if name.startswith("nexus") else calls):
+                cpu, wall = node.cpu_seconds(), time.monotonic()
+                error = call(f"{70 + 3 * stage + family}.{number}")
+                samples.append(max(0, node.cpu_seconds() - cpu - idle * (time.monotonic() - wall)))
+                errors[name] = errors.get(name) or " ".join(error.split())[:110]
+            millis[name].append(1000 * statistics.median(samples))
+    print(f"{'pools / BNGs':<50}" + "".join(f"{f'{pools} / {bngs}':>13}" for pools, bngs in SIZES) + "  first error")
+    for name, row in sorted(millis.items(), key=lambda each: each[1][0] - max(each[1])):
+        print(f"{name:<50}" + "".join(f"{each:13.1f}" for each in row) + f"  {errors[name]}")
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--only", default="", metavar="REGEX", help="measure only the operations whose names match")
+    parser.add_argument("--calls", type=int, default=5, choices=range(1, 256), metavar="N", help="the calls of each RPC and route (default: 5)")
+    parser.add_argument("--launcher", default=str(ROOT / "scripts/nexus"), help="the nexus command to measure")
+    parser.add_argument("--port", type=int, default=9820)
+    options = parser.parse_args()
+    signal.signal(signal.SIGTERM, lambda number, frame: sys.exit(128 + number))  # so that the node is stopped
+    with tempfile.TemporaryDirectory() as directory:
+        node = Node(os.path.abspath(options.launcher), Path(directory), options.port)
+        try:
+            measure(node, options.only, options.calls)
+        finally:
+            node.process.kill()
+            node.process.wait()
+
+
+if __name__ == "__main__":
+    main()
