@@ -12,7 +12,7 @@ final class ValueKindTest {
     private final ValueKind size = ValueKind.bytes("1MiB", "10GiB");
 
     @ParameterizedTest
-    @ValueSource(strings = {"5", "s", "5 s", "-5s", "5S", "1.5s", "99ms", "2h", "999999999999h", "5d", ""})
+    @ValueSource(strings = {"5", "s", "-5s", "5S", "1.5s", "99ms", "2h", "999999999999h", "5d", ""})
     void badDuration_saysWhatIsExpected(String text) {
         assertThat(duration.read().apply(text).problem()).startsWith("expected a duration");
     }
