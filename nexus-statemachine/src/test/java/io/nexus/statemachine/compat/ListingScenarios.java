@@ -5,6 +5,8 @@ import static io.nexus.statemachine.compat.RadiusSession.BNG_2;
 
 import io.nexus.statemachine.command.ListingStep;
 import io.nexus.statemachine.command.ListingStep.Action;
+import io.nexus.statemachine.command.PoolRanges;
+import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.AllocPolicy;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.HoldPolicy;
@@ -228,6 +230,7 @@ final class ListingScenarios {
         s.usually(() -> pool.radiusSession().logIn());
         listing.fail();
         listing.countInSegment(true);
+        s.script().apply(new SyncCommand.BeginRelease("bng-1", 0, PoolRanges.listing(List.of(pool.instance(), 99))));
     }
 
     /** A token is valid for an hour, and a listing from before the end of a loss ends nothing. */
