@@ -100,6 +100,36 @@ final class SessionCountersTest {
     }
 
     @Test
+    void update_isNotHiddenByAClientsWriteOfTheSameSecond() {
+        cluster.passSeconds(INTERVAL_SECONDS);
+        seconds += INTERVAL_SECONDS;
+        cluster.records
+                .put(RecordKind.SESSION, "ann@ISP.example", started.fields(), "", LocalCluster.deadline())
+                .join();
+
+        report("Interim-Update", "s1", 10);
+
+        assertThat(record().fields()).containsEntry("input_octets", 1_200L);
+    }
+
+    @Test
+    void update_isNotHiddenByAVersionFromAClockThatWasAhead() {
+        long dayMillis = 86_400_000;
+        cluster.clockMillis.addAndGet(dayMillis);
+        cluster.records
+                .put(RecordKind.SESSION, "other", started.fields(), "", LocalCluster.deadline())
+                .join();
+        cluster.clockMillis.addAndGet(-dayMillis);
+        cluster.records
+                .put(RecordKind.SESSION, "ann@ISP.example", started.fields(), "", LocalCluster.deadline())
+                .join();
+
+        update();
+
+        assertThat(record().fields()).containsEntry("input_octets", 1_200L);
+    }
+
+    @Test
     void firstWatcher_getsTheUnwrittenCounters_andThenEveryUpdateIsWritten() {
         update();
         isWatched.set(true);

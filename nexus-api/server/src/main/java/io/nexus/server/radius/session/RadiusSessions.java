@@ -130,7 +130,8 @@ public final class RadiusSessions {
             return CompletableFuture.completedFuture(true);
         }
         return readRecord(report, context)
-                .thenApply(found -> found.filter(stored -> !isStopped(stored))
+                .thenApply(found -> found.map(RecordService.Stored::fields)
+                        .filter(stored -> !isStopped(stored))
                         .filter(stored -> bothHaveSessionIds(stored, report)
                                 ? !report.text("Acct-Session-Id").equals(stored.get("session_id"))
                                 : startedBeforeRecord(stored, report))
@@ -160,21 +161,23 @@ public final class RadiusSessions {
             return putBehind(packet, fields, context);
         }
         return readRecord(packet, context)
-                .thenCompose(found -> found.filter(stored -> !isStopped(stored))
-                                .filter(stored -> (!parent.isEmpty() && parent.equals(stored.get("session_id")))
+                .thenCompose(found -> found.filter(stored -> !isStopped(stored.fields()))
+                                .filter(stored -> (!parent.isEmpty()
+                                                && parent.equals(stored.fields().get("session_id")))
                                         || (mayStay && lacksOnlyCounters(stored, fields)))
                                 .isPresent()
                         ? CompletableFuture.completedFuture(null)
                         : putBehind(packet, fields, context));
     }
 
-    /** {@link SessionCounters} takes only counters that are newer than the record, so the record must be clearly older. */
-    private static boolean lacksOnlyCounters(Map<String, Object> stored, Map<String, Object> reported) {
+    /** {@link SessionCounters} takes only counters that are newer than the record's version, so that version must be clearly older. */
+    private static boolean lacksOnlyCounters(RecordService.Stored record, Map<String, Object> reported) {
+        Map<String, Object> stored = record.fields();
         return TEXT_FIELDS.stream()
                         .allMatch(field -> stored.getOrDefault(field, "").equals(reported.get(field)))
                 && Objects.equals(stored.get("metadata"), reported.get("metadata"))
                 && Math.abs(number(stored, "started_at") - number(reported, "started_at")) <= SLACK_SECONDS
-                && number(stored, "last_seen_at") + SLACK_SECONDS < number(reported, "last_seen_at");
+                && record.updatedMillis() / MILLIS_PER_SECOND + SLACK_SECONDS < number(reported, "last_seen_at");
     }
 
     private static long number(Map<String, Object> fields, String name) {
@@ -194,11 +197,11 @@ public final class RadiusSessions {
     }
 
     /** Returns the session record, or nothing if it is missing or cannot be read. */
-    private CompletableFuture<Optional<Map<String, Object>>> readRecord(RadiusPacket packet, CallContext context) {
+    private CompletableFuture<Optional<RecordService.Stored>> readRecord(RadiusPacket packet, CallContext context) {
         if (!usesRecords(context)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        return records.fields(RecordKind.SESSION, packet.subscriber(), context)
+        return records.stored(RecordKind.SESSION, packet.subscriber(), context)
                 .exceptionally(thrown -> Optional.empty());
     }
 

@@ -251,18 +251,31 @@ public final class RecordService {
     }
 
     /**
-     * Returns a record's fields, or nothing if this node does not have the record. Unlike {@link #get}, it does not commit
-     * a deferred write. Only for an unlimited scope.
+     * The fields of a record as they were last written.
+     *
+     * @param updatedMillis the time of the record's version, or the present time if that write is not committed yet
      */
+    public record Stored(Map<String, Object> fields, long updatedMillis) {}
+
+    /** Returns only the fields of {@link #stored}. */
     public CompletableFuture<Optional<Map<String, Object>>> fields(RecordKind kind, String id, CallContext context) {
+        return stored(kind, id, context).thenApply(found -> found.map(Stored::fields));
+    }
+
+    /**
+     * Returns a record, or nothing if this node does not have it. Unlike {@link #get}, it neither commits a deferred write nor adds
+     * fields that are stored elsewhere. Only for an unlimited scope.
+     */
+    public CompletableFuture<Optional<Stored>> stored(RecordKind kind, String id, CallContext context) {
         return guarded(() -> {
             requireUnlimited(context);
             Map<String, Object> uncommitted = deferred.fields(kind.key(RecordValidator.id(id)));
             return uncommitted != null
-                    ? CompletableFuture.completedFuture(Optional.of(uncommitted))
+                    ? CompletableFuture.completedFuture(Optional.of(new Stored(uncommitted, records.now())))
                     : readAsync(() -> Optional.ofNullable(scoped(context).get(kind, id))
-                            .map(Revision::value)
-                            .map(RecordValues::decode));
+                            .map(found -> new Stored(
+                                    RecordValues.decode(Objects.requireNonNull(found.value())),
+                                    Hlc.millis(found.hlc()))));
         });
     }
 
