@@ -39,7 +39,8 @@ import io.nexus.statemachine.model.Stage;
  * Times in ms. Version 3 is used after a move, version 4 if the last renewal left the deadline
  * unchanged. Version 5 has RADIUS sessions and needs feature level 1;
  * version 6 has the same layout, with the parts of the sessions that need level 2.
- * Version 9 appends the {@link ClaimsCodec claims}. Version 10 appends | address was named: bool | has claims: bool | [claims] |.
+ * Version 9 appends the {@link ClaimsCodec claims}. Version 10 appends | {@link AddressChoice}: u8 | has claims: bool | [claims] |.
+ * Version 11 has no claims and appends nothing; it marks the sessions that need level 6.
  * </pre>
  *
  * @param generation always odd, because the allocation exists
