@@ -24,6 +24,7 @@ import io.nexus.server.service.pool.PoolService;
 import io.nexus.server.service.read.StoredUnit;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.LeaseMatch;
@@ -142,6 +143,7 @@ final class SessionReports {
                             outcomes,
                             showsOtherSession,
                             !timing.counters().isNone()
+                                    && !hasPermanentLease(subscriber)
                                     && !identity.sessionId().isEmpty()
                                     && skipsSessionRecord(subscriber, identity, addresses),
                             context));
@@ -176,6 +178,13 @@ final class SessionReports {
                 && !any(
                         held,
                         unit -> !identity.isListedIn(unit.lineLease()) || mayHaveUnrecordedSession(unit.lineLease()));
+    }
+
+    /** Only the end of a lease copies its counters to the record. A permanent lease drops a silent session with its counters, and stays. */
+    private static boolean hasPermanentLease(Subscriber subscriber) {
+        return any(
+                subscriber.units(),
+                unit -> unit.row() instanceof AllocationRow lease && lease.type() == AllocType.PERMANENT);
     }
 
     private static boolean mayHaveUnrecordedSession(@Nullable AllocationRow lease) {

@@ -2,10 +2,12 @@ package io.nexus.server.radius;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.api.v1.AllocType;
 import io.nexus.server.local.LocalCluster;
 import io.nexus.server.radius.packet.RadiusPacket;
 import io.nexus.server.radius.session.RadiusSessions;
 import io.nexus.server.radius.session.WatchedSessionRecords;
+import io.nexus.server.service.AllocationRequests;
 import io.nexus.server.service.record.RecordKind;
 import io.nexus.server.service.record.RecordService.View;
 import java.time.Instant;
@@ -127,6 +129,32 @@ final class SessionCountersTest {
         update();
 
         assertThat(record().fields()).containsEntry("input_octets", 1_200L);
+    }
+
+    @Test
+    void counters_outlastTheSessionOfAPermanentLease() {
+        report("Stop", "s1", 10);
+        cluster.allocations
+                .allocate(
+                        AllocationRequests.allocate("ann@isp.example", "a")
+                                .setIp("10.0.0.12")
+                                .setAllocType(AllocType.ALLOC_TYPE_PERMANENT)
+                                .build(),
+                        LocalCluster.deadline())
+                .join();
+        cluster.passSeconds(30 * 86_400);
+        report("Start", "s2", 12);
+        for (int i = 0; i < 3; i++) {
+            cluster.passSeconds(INTERVAL_SECONDS);
+            seconds += INTERVAL_SECONDS;
+            report("Interim-Update", "s2", 12);
+            assertThat(record().fields()).containsEntry("input_octets", seconds);
+        }
+        cluster.passSeconds(60);
+
+        report("Accounting-On", "0", 12);
+
+        assertThat(record().fields()).containsEntry("input_octets", 3_600L);
     }
 
     @Test
