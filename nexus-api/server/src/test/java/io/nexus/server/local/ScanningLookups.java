@@ -218,4 +218,8 @@ public final class ScanningLookups implements Lookups {
     public void runBatch(Runnable lookups) {
         lookups.run();
     }
+
+    public void forgetLastDemand() {
+        lastDemand = ReadConsistency.LOCAL;
+    }
 }

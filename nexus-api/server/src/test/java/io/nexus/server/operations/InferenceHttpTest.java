@@ -47,7 +47,7 @@ final class InferenceHttpTest {
 
         assertThat(get("/api/v1/pools/homes").toString()).contains("\"suspect\":2", "\"resting\":0");
         assertThat(get("/api/v1/pools/homes/usage").toString()).contains("\"held\":0,\"available\":2");
-        assertThat(get("/api/v1/pools/homes/map").findValuesAsText("free"))
+        assertThat(get("/api/v1/pools/homes/map").findValue("cells").findValuesAsText("free"))
                 .isNotEmpty()
                 .containsOnly("1");
         assertThat(alerts()).doesNotContain("POOL_");
@@ -72,7 +72,8 @@ final class InferenceHttpTest {
                         .findValue("reserved_until_ms")
                         .asLong())
                 .isEqualTo(http.cluster.clockMillis.get() + 90_000);
-        assertThat(get("/api/v1/pools/homes/map").findValuesAsText("held")).containsExactly("1", "1");
+        assertThat(get("/api/v1/pools/homes/map").findValue("cells").findValuesAsText("held"))
+                .containsExactly("1", "1");
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.nexus.api.v1.Allocation;
 import io.nexus.server.operations.SyncOperator.Caller;
 import io.nexus.server.service.bng.BngMonitor;
 import io.nexus.server.service.bng.RefusedPageLog;
+import io.nexus.statemachine.model.FeatureLevel;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -204,6 +205,8 @@ final class SessionTableAlertsTest {
 
     @Test
     void addressesThatADeadBngKeepsWithoutALease_areCountedUntilItsRelease() {
+        nexus.http.cluster.router.featureLevel(
+                FeatureLevel.LEVEL_5); // level 6 withholds the released addresses for a while
         nexus.bng("bng-1").sendTable(sessions(5));
         for (Allocation session : sessions(5)) {
             String body = "{'subscriber_id':'%s','pool_id':'homes','gateway_id':'bng-2'}"

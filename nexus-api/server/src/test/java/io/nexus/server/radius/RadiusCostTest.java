@@ -86,7 +86,15 @@ class RadiusCostTest {
         report("Start", "jane", ip).join();
         commitRecords();
         int before = cluster.recordDisk.reads();
-        report("Interim-Update", "jane", ip).join();
+        Map<String, List<String>> update = Map.of(
+                "Acct-Status-Type", List.of("Interim-Update"),
+                "Acct-Session-Id", List.of(sessionId("jane")),
+                "Acct-Session-Time", List.of("60"),
+                "Framed-IP-Address", List.of(ip));
+        cluster.clockMillis.addAndGet(60_000);
+        accounting
+                .report(new RadiusPacket(update, "jane", "bng", 0), "", LocalCluster.deadline())
+                .join();
         commitRecords();
         assertThat(cluster.recordDisk.reads() - before).isOne();
     }

@@ -272,6 +272,7 @@ class ReportOnALaggingNodeTest {
     @CsvSource({"5, true, suspect", "5, false, free", "6, true, suspect", "6, false, suspect"})
     void addressThatAReportingSessionMayUse_staysSuspect(int level, boolean keepsReporting, String state) {
         featureLevel = level;
+        node.cluster.router.featureLevel(level);
         startWithoutAnyLease();
         suspendExpiry(true);
         report(session("Start", "2", "ipv4"));

@@ -8,6 +8,7 @@ import io.nexus.server.local.LocalCluster;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Command.ReleaseGateway;
 import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
 import java.util.List;
@@ -27,6 +28,7 @@ final class GatewayServiceTest {
 
     @Test
     void releaseInAllPools_whereOneFails_reachesAllTheOthers() {
+        cluster.router.featureLevel(FeatureLevel.LEVEL_5); // level 6 skips the pools in which the BNG has nothing
         for (int i = 0; i < POOLS; i++) {
             String cidr = "10.0." + i + ".0/24";
             cluster.pools

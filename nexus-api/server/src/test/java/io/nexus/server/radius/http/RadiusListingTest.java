@@ -9,6 +9,7 @@ import io.nexus.api.v1.ListingResponse;
 import io.nexus.server.local.LocalCluster;
 import io.nexus.server.service.sync.ListingService;
 import io.nexus.statemachine.command.LearningCommand;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.PoolEntry;
 import java.time.Instant;
 import java.util.List;
@@ -195,6 +196,7 @@ class RadiusListingTest extends RadiusSessionTestBase {
 
     @Test
     void missingAddress_endsOnlyIfItsUseIsOlderThanTheListing() {
+        http.cluster.router.featureLevel(FeatureLevel.LEVEL_5); // level 6 withholds the address for longer
         RadiusLine gone = line("gone", 1).up();
         RadiusLine redials = line("redials", 2).up();
         RadiusLine reports = line("reports", 3).up();
@@ -270,6 +272,7 @@ class RadiusListingTest extends RadiusSessionTestBase {
 
     @Test
     void restoredPool_servesAfterEachBngsListing_andTrustsNoRestoredHolder() {
+        http.cluster.router.featureLevel(FeatureLevel.LEVEL_5); // level 6 withholds the address for longer
         RadiusLine ann = line("ann", 1).up();
         RadiusLine stays = line("stays", 2).up();
         RadiusLine cid = atSecondBng(line("cid", 3)).up();

@@ -42,6 +42,7 @@ class RadiusSilenceHttpTest extends RadiusSessionTestBase {
 
     @Test
     void outageLongerThanTheLease_freesNothing_andALostStopIsFreedAfterwards() {
+        http.cluster.router.featureLevel(FeatureLevel.LEVEL_5); // level 6 withholds the address for longer
         RadiusLine[] lines = fillPool();
         pass(5, 60, lines);
         http.cluster.passSeconds(21_600);

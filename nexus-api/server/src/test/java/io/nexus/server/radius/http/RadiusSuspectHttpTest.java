@@ -298,6 +298,7 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
 
     @Test
     void serviceOfASilentParent_doesNotLengthenTheReservation() {
+        http.cluster.router.featureLevel(FeatureLevel.LEVEL_5); // level 6 withholds the address for longer
         RadiusLine service = user(1, "p")
                 .up()
                 .with(ID, "video", "Cisco-AVPair", "parent-session-id=S1")

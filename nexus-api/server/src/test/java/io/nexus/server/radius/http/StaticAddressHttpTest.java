@@ -139,6 +139,7 @@ final class StaticAddressHttpTest {
 
     @Test
     void laggingReplica_catchesUpAndMovesTheAddress() {
+        http.cluster.lookups.forgetLastDemand(); // the creation of the pool has used a read barrier
         line("jane", ADDRESS).up().report("Stop");
         assertThat(http.cluster.lookups.lastDemand().linearizable()).isFalse();
         http.cluster.directory.hideStaticHoldersWhile(
