@@ -91,7 +91,10 @@ final class SimulatedCluster implements AutoCloseable {
             nodes.add(new SimulatedNode(run, node, leaders, directory, atLeaders, service, outages, clocks::leaseTime));
         }
         leaders.steps(step -> nodes.forEach(node -> node.replicate(step)));
-        Command bootstrap = new Command.FoundCluster(LocalCluster.plan().withFeatureLevel(run.featureLevel()));
+        // A catalogue of level 5 places the pools by their hashes alone, so that the few pools of a run sometimes share
+        // a segment.
+        Command bootstrap = new Command.FoundCluster(
+                LocalCluster.plan().withFeatureLevel(Math.min(run.featureLevel(), FeatureLevel.LEVEL_5)));
         await(leaders.submit(0, 1, bootstrap, LocalCluster.deadlineNanos()));
         // The leaders' limits give a segment its newest rules, which ordinary RADIUS commands do not.
         suspendExpiry(false);
