@@ -3,6 +3,7 @@ package io.nexus.cli.pki;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.profile.Profile;
+import io.nexus.cluster.common.Remedy;
 import io.nexus.cluster.tls.CertificateAuthority;
 import io.nexus.cluster.tls.CertificateAuthority.Validity;
 import io.nexus.cluster.tls.CertifiedKey;
@@ -169,7 +170,11 @@ public final class CertificateStore {
                 throw new CommandException(
                         ExitCode.USAGE,
                         "The name " + other + " already has a certificate. Choose another name, or replace the"
-                                + " certificate with `nexus cert renew`.");
+                                + " certificate with `"
+                                + Remedy.nexus("cert renew")
+                                        .operand(other)
+                                        .option("--dir", dir)
+                                        .text() + "`.");
             }
         }
         Path path = dir.resolve(name);
@@ -221,11 +226,15 @@ public final class CertificateStore {
     }
 
     /** Returns a period that ends no later than the signer's. */
-    private static Validity validity(CertificateAuthority signer, int days) {
+    private Validity validity(CertificateAuthority signer, int days) {
         Instant end = signer.certificate().getNotAfter().toInstant();
         if (end.isBefore(Instant.now())) {
             throw new CommandException(
-                    ExitCode.USAGE, "The CA expired at " + end + ". Replace it with `nexus cert rotate-ca`.");
+                    ExitCode.USAGE,
+                    "The CA expired at " + end + ". Start to replace it with `"
+                            + Remedy.nexus("cert rotate-ca trust")
+                                    .option("--dir", dir)
+                                    .text() + "`.");
         }
         Validity validity = Validity.of(Duration.ofDays(days));
         return validity.notAfter().isAfter(end) ? new Validity(validity.notBefore(), end) : validity;

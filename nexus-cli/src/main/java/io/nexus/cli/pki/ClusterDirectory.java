@@ -5,6 +5,7 @@ import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.pki.ConfigWriter.SharedSettings;
 import io.nexus.cli.profile.Profile;
 import io.nexus.cluster.common.ApiKeys;
+import io.nexus.cluster.common.Remedy;
 import io.nexus.server.config.HostPort;
 import io.nexus.server.config.NodeConfig;
 import io.nexus.server.config.RadiusConfig;
@@ -181,7 +182,11 @@ public final class ClusterDirectory {
             throw new CommandException(
                     ExitCode.USAGE,
                     store.dir() + " already belongs to a cluster. Give a new cluster its own directory, or add a name"
-                            + " to the certificates with `nexus cert renew --san HOST`.");
+                            + " to the certificates with `"
+                            + Remedy.nexus("cert renew")
+                                    .option("--san", "HOST")
+                                    .option("--dir", store.dir())
+                                    .text() + "`.");
         }
         List<String> hosts = Stream.of(names.hosts(), extraHosts, LOCAL_HOSTS)
                 .flatMap(List::stream)
