@@ -9,6 +9,7 @@ import io.nexus.cli.apply.DesiredConfig.Defined;
 import io.nexus.cli.transfer.ImportRow;
 import io.nexus.cluster.common.Remedy;
 import io.nexus.server.mapping.PoolMapper;
+import io.nexus.server.service.check.RouteChecks;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.PoolSpec;
@@ -277,13 +278,22 @@ final class PoolUpdatePlanner {
                         reason
                                 + "A BNG whose key has the others only through the group cannot renew their leases meanwhile. So run"
                                 + " this command and apply the file at once, which completes the group again:",
-                        Remedy.nexus("group update").operand(group.getId()).operand(group.getPools(0)));
+                        Remedy.nexus("group update").operand(group.getId()).operand(poolThatTakesLogins(group)));
             } else {
                 stop(
                         "radius_attribute",
                         reason + "Add the group to the file first, so that it is completed again afterwards.");
             }
         }
+    }
+
+    /** Returns the first pool if none takes logins, because the group then has no logins to lose. */
+    private String poolThatTakesLogins(Group group) {
+        ClusterConfiguration configuration = new ClusterConfiguration(running);
+        return group.getPoolsList().stream()
+                .filter(id -> RouteChecks.takesLogins(running.pool(id).settled(), configuration))
+                .findFirst()
+                .orElse(group.getPools(0));
     }
 
     private Remedy update() {
