@@ -33,19 +33,19 @@ final class NodeAdviceIntegrationTest {
             nexus.ok("nexus drain n2");
             nexus.follow(awaitText(nexus, "nexus doctor", "is drained"), "drain");
             awaitNoText(nexus, "nexus doctor", "is drained");
-            otherIsp.verifyServed();
+            otherIsp.verifyServed(nexus);
 
             nexus.follow(nexus.refused("nexus remove --dead n4"), "leave");
             awaitNoText(nexus, "nexus status", "n4");
             nodes.get(3).close();
-            otherIsp.verifyServed();
+            otherIsp.verifyServed(nexus);
 
             nodes.get(2).close();
             awaitText(nexus, "nexus status", "node n3 does not answer");
             verifyRefusals(nexus);
             nexus.ok("nexus remove --dead n3");
             awaitNoText(nexus, "nexus status", "n3");
-            otherIsp.verifyServed();
+            otherIsp.verifyServed(nexus);
 
             nodes.get(1).close();
             await().atMost(TIMEOUT)
@@ -55,7 +55,7 @@ final class NodeAdviceIntegrationTest {
             String recovery = nexus.ok("nexus segment recover --execute --accept-data-loss");
             awaitNoText(nexus, "nexus doctor", "have no majority");
             nexus.follow(recovery, "pool resume", "POOL", "others");
-            otherIsp.verifyServed();
+            otherIsp.verifyServed(nexus);
             nexus.verifyFollowed(test);
         } finally {
             nodes.forEach(EmbeddedNode::close);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.TestInfo;
 
 /** Runs commands against one node as an operator would paste them, so a real shell splits them into words. */
 public final class OperatorShell {
-    private static final Pattern PRINTED_COMMAND = Pattern.compile("`(nexus [^`]+)`|(?m)(?:^ +|Run: )(nexus .+)$");
+    private static final Pattern PRINTED_COMMAND = Pattern.compile("`(nexus [^`]+)`|(?m)(?:^ +|[Rr]un: )(nexus .+)$");
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     private final Operator operator;

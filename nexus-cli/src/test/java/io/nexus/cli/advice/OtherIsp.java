@@ -9,18 +9,18 @@ import java.util.Map;
 
 /** An ISP that has no part in a test's condition, and that no advice may harm. */
 final class OtherIsp {
-    private final OperatorShell nexus;
+
     private int logins;
 
     OtherIsp(OperatorShell nexus) throws IOException {
-        this.nexus = nexus;
+
         nexus.ok("nexus pool create others --cidr=10.255.0.0/24 --ttl=1h");
         nexus.ok("nexus isp set others --realm=others.example --pool=others");
         nexus.ok("nexus allocate online --pool=others --bng=other-api-bng --ip=10.255.0.200");
     }
 
     /** Requires that its earlier subscriber still has the address, and that a new one can log in. */
-    void verifyServed() throws IOException {
+    void verifyServed(OperatorShell nexus) throws IOException {
         Map<String, String> login =
                 Map.of("User-Name", "new" + logins++ + "@others.example", "NAS-Identifier", "other-bng");
         await().atMost(Duration.ofMinutes(1))

@@ -3,61 +3,35 @@ package io.nexus.cli.advice;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.nexus.cli.local.EmbeddedNode;
-import java.nio.file.Path;
-import java.time.Duration;
+import io.nexus.cli.NexusCommand;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
-import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /** Follows the advice about pools, BNGs, credentials and backups. The tests share one node, and each has its own pools. */
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-final class PoolAdviceIntegrationTest {
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+final class PoolAdviceIntegrationTest extends AdviceScenarios {
+    private String emptyLists = "";
 
-    @TempDir
-    static Path dir;
-
-    private static EmbeddedNode node;
-    private static OperatorShell nexus;
-    private static OtherIsp otherIsp;
-    private static String emptyLists;
-    private static int pools;
-
-    @BeforeAll
-    static void start() throws Exception {
-        node = new EmbeddedNode(dir.resolve("data"));
-        nexus = new OperatorShell(node.grpc(), node.http());
+    @Override
+    void beforeFirstPool() throws IOException {
         emptyLists = nexus.ok("nexus pool list")
                 + nexus.ok("nexus group list")
                 + nexus.ok("nexus isp list")
                 + nexus.ok("nexus key list");
-        otherIsp = new OtherIsp(nexus);
+    }
 
+    @BeforeAll
+    void sendTable() throws Exception {
         // The BNG's tables become overdue after three periods, which pass while the other tests run.
         nexus.ok("nexus pool create tables --cidr=10.254.0.0/24 --ttl=1h");
         startSession("listed", "table-bng", "10.254.0.7");
         nexus.ok("nexus bng sync table-bng --pool=tables --apply --complete --every=10s -- echo 10.254.0.7");
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
-    }
-
-    @AfterEach
-    void otherSubscribersAreServed(TestInfo test) throws Exception {
-        nexus.verifyFollowed(test);
-        otherIsp.verifyServed();
     }
 
     @ParameterizedTest
@@ -182,7 +156,7 @@ final class PoolAdviceIntegrationTest {
         createPool("lost", "/24");
         allocate("lost", "billed");
         nexus.ok("nexus pool learn lost --wait=1h");
-        nexus.refused("nexus allocate waiting --pool=lost");
+        verifyWaits("lost", "waiting");
 
         nexus.follow(awaitAlert("POOL_LEARNING", "lost"), "pool resume");
 
@@ -253,6 +227,54 @@ final class PoolAdviceIntegrationTest {
     }
 
     @Test
+    @FollowsAdvice("KeyCreateCommand: key revoke")
+    void keyThatWasNotPrinted_isRevoked() throws Exception {
+        String[] create = {"key", "create", "unseen", "--role=reader", "--timeout=30", "--server=" + node.grpc()};
+        PrintWriter closed = new PrintWriter(new StringWriter());
+        closed.close();
+        StringWriter errors = new StringWriter();
+        NexusCommand.commandLine(create)
+                .setOut(closed)
+                .setErr(new PrintWriter(errors))
+                .execute(create);
+
+        nexus.follow(errors.toString(), "key revoke");
+
+        assertThat(nexus.ok("nexus key list")).containsPattern("unseen .*REVOKED");
+        nexus.ok("nexus " + String.join(" ", create));
+    }
+
+    @Test
+    @FollowsAdvice("PoolShareCommand: pool share")
+    void smallerShareOfTheOldAllocator_isTaken() throws Exception {
+        String net = createPool("shared", "/24 --ttl=1h");
+        nexus.ok("nexus pool share shared --old=all");
+        startSession("migrated", "old-bng", net + "2");
+        nexus.refused("nexus allocate newcomer --pool=shared");
+
+        // The default wait lasts for an interim interval.
+        nexus.follow(nexus.ok("nexus pool share shared --old=50%"), "pool share", "--take", "--take --wait=0");
+
+        assertThat(nexus.ok("nexus allocate newcomer --pool=shared")).contains(net + "3");
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE - 1) // While the pool learns, every new pool waits.
+    @FollowsAdvice("LearningStatus: pool share")
+    void sharedPoolThatLostWrites_getsItsShareAgain_andResumes() throws Exception {
+        String net = createPool("restated", "/24");
+        nexus.ok("nexus pool share restated --old=" + net + "128/25");
+        nexus.ok("nexus pool learn restated --wait=1h");
+        String status = nexus.ok("nexus pool show restated");
+
+        nexus.follow(status, "pool share", "SHARE", net + "64-255");
+        nexus.follow(status, "pool resume");
+
+        assertThat(nexus.ok("nexus allocate first --pool=restated")).containsPattern(net + "([1-5]?\\d|6[0-3])\\b");
+        nexus.follow(nexus.ok("nexus pool show restated"), "pool resume");
+    }
+
+    @Test
     @FollowsAdvice("BackupMonitor: backup")
     void missingBackup_isTaken() throws Exception {
         nexus.follow(awaitAlert("BACKUP_MISSING", "backup"), "backup", "DIRECTORY", "'" + dir.resolve("backup") + "'");
@@ -260,46 +282,9 @@ final class PoolAdviceIntegrationTest {
         awaitNoAlert("BACKUP_MISSING", "backup");
     }
 
-    /** Returns the first three octets of the pool's addresses, with their last dot. */
-    private static String createPool(String id, String lengthAndOptions) throws Exception {
-        String net = "10." + ++pools + ".0.";
-        nexus.ok("nexus pool create " + id + " --cidr=" + net + "0" + lengthAndOptions);
-        return net;
-    }
-
-    private static void allocate(String pool, String... subscribers) throws Exception {
-        for (String subscriber : subscribers) {
-            nexus.ok("nexus allocate " + subscriber + " --pool=" + pool);
-        }
-    }
-
-    private static void decline(String subscriber) throws Exception {
+    private void decline(String subscriber) throws Exception {
         allocate("declined", subscriber);
         assertThat(nexus.post("allocations/" + subscriber + "/decline", Map.of("pool_id", "declined")))
                 .doesNotContain("reason");
-    }
-
-    private static void startSession(String user, String bng, String address) throws Exception {
-        nexus.post(
-                "radius/accounting",
-                Map.of(
-                        "Acct-Status-Type",
-                        "Start",
-                        "User-Name",
-                        user,
-                        "NAS-Identifier",
-                        bng,
-                        "Acct-Session-Id",
-                        "s",
-                        "Framed-IP-Address",
-                        address));
-    }
-
-    private static String awaitAlert(String kind, String subject) {
-        return await(kind).atMost(TIMEOUT).until(() -> nexus.alert(kind, subject), commands -> !commands.isEmpty());
-    }
-
-    private static void awaitNoAlert(String kind, String subject) {
-        await("the end of " + kind).atMost(TIMEOUT).until(() -> nexus.alert(kind, subject), String::isEmpty);
     }
 }

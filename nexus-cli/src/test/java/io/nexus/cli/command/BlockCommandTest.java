@@ -2,6 +2,8 @@ package io.nexus.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.cli.advice.FollowsAdvice;
+import io.nexus.cli.advice.OperatorShell;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.local.EmbeddedNode;
 import java.io.IOException;
@@ -96,6 +98,7 @@ class BlockCommandTest {
     }
 
     @Test
+    @FollowsAdvice("PoolPlan: pool update")
     void provisioner_neitherBindsNorReleases_butImportsTheAddresses() throws IOException {
         NodeCommands provisioner = withKey("provisioner", "--role provisioner");
         Path file = Files.writeString(dir.resolve("export.jsonl"), """
@@ -103,10 +106,14 @@ class BlockCommandTest {
                 {"block":{"pool_id":"green","prefix":"10.3.0.0/28","gateway_id":"bng-1"}}
                 {"allocation":{"pool_id":"green","subscriber_id":"joe","ip":"10.3.0.5"}}
                 """);
-        assertThat(provisioner.ok("import --apply", file)).contains("0 bound, 0 unchanged, 1 skipped", "admin");
+        String report = provisioner.ok("import --apply", file);
+        assertThat(report).contains("0 bound, 0 unchanged, 1 skipped", "admin");
         assertThat(provisioner.ok("export --pool green")).contains("10.3.0.5").doesNotContain("block_length");
 
-        provisioner.ok("pool update green --block-length 28");
+        assertThat(OperatorShell.commandsIn(report))
+                .filteredOn(command -> command.startsWith("nexus pool update"))
+                .singleElement()
+                .satisfies(command -> provisioner.ok(command.substring("nexus ".length())));
         provisioner.run(ExitCode.DENIED, "block bind 10.3.0.0/28 --pool green --bng bng-1");
         assertThat(admin.blocks("green")).isEmpty();
         admin.ok("block bind 10.3.0.0/28 --pool green --bng bng-1");

@@ -3,6 +3,8 @@ package io.nexus.cli.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.nexus.cli.advice.FollowsAdvice;
+import io.nexus.cli.advice.OperatorShell;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,6 +17,7 @@ class ReleasedIncidentsTest {
 
     @ParameterizedTest
     @MethodSource(Fixtures.FROM_LEVEL_3)
+    @FollowsAdvice("CollisionAlerts: pool dismiss-collisions")
     void incidents_outlastTheUpgrade(Fixtures release, @TempDir Path work) throws Exception {
         Archive.unpack(release.incidentArchive(), work);
         IncidentFiles files = new IncidentFiles(work);
@@ -42,8 +45,15 @@ class ReleasedIncidentsTest {
 
     private static void assertCollisionCanBeDismissed(Caller caller) throws Exception {
         assertThat(caller.require("GET /api/v1/alerts")).contains("ADDRESS_COLLISION", "allocation of ann", "bob held");
-        assertThat(caller.require("nexus pool dismiss-collisions collided 100.65.0.0"))
+        OperatorShell nexus =
+                new OperatorShell(caller.ports().grpc(), caller.ports().http());
+
+        assertThat(nexus.follow(nexus.alert("ADDRESS_COLLISION", "100.65.0.0"), "pool dismiss-collisions"))
                 .contains("dismissed 1 ");
+
+        await().atMost(TIMEOUT).until(() -> nexus.alert("ADDRESS_COLLISION", "100.65.0.0"), String::isEmpty);
+        assertThat(caller.require("GET /lookup?subscriber_id=bob")).contains("100.65.0.0");
+        assertThat(caller.require("nexus allocate newcomer --pool collided")).doesNotContain("100.65.0.0");
     }
 
     private static void assertImportCompletesTheSplit(Caller caller, IncidentFiles files) throws Exception {

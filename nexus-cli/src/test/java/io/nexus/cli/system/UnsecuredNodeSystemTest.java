@@ -5,6 +5,7 @@ import static org.assertj.core.api.SoftAssertions.assertSoftly;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.nexus.cli.advice.FollowsAdvice;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.local.NodeProcess;
 import io.nexus.cli.system.kubernetes.PodNetwork;
@@ -66,6 +67,7 @@ class UnsecuredNodeSystemTest {
     }
 
     @Test
+    @FollowsAdvice("RemoteAccessAdvice: key create")
     void bareNode_servesOnlyItsOwnMachine_untilTheOperatorTakesAPrintedRemedy() throws IOException {
         Machine machine = new Machine();
         machine.start(launcher, Map.of()).awaitReady();

@@ -37,7 +37,7 @@ final class ConflictAlerts {
                         conflict.isLasting() ? Severity.CRITICAL : Severity.WARNING,
                         address,
                         (conflict.isLasting() ? "Two sessions use " : "Two sessions may use ") + place)
-                .addCommands(about("explain", conflict).text());
+                .addCommands(about(conflict, Remedy.nexus("explain")).text());
         if (conflict.isRefusedReclaim()) {
             return alert.setAdvice(parties + "Nexus has refused the second session. Check that its BNG has ended it."
                             + " This alert ends 30 minutes after the last refusal.")
@@ -64,17 +64,15 @@ final class ConflictAlerts {
         RadiusConflictParty reporter = conflict.report().getReporter();
         boolean isSameSubscriber =
                 reporter.getSubscriberId().equals(conflict.report().getHolder().getSubscriberId());
-        Remedy disconnect = about("disconnect", conflict);
+        Remedy disconnect = about(conflict, Remedy.nexus("disconnect"));
         return isSameSubscriber && !reporter.getSessionId().isEmpty()
                 ? disconnect.option("--session", reporter.getSessionId())
                 : disconnect.option("--in-conflict");
     }
 
-    private static Remedy about(String subcommand, Conflict conflict) {
+    private static Remedy about(Conflict conflict, Remedy command) {
         String firstAddress = conflict.report().getAddress().split("/", -1)[0];
-        return Remedy.nexus(subcommand)
-                .operand(firstAddress)
-                .space(conflict.pool().spec().space());
+        return command.operand(firstAddress).space(conflict.pool().spec().space());
     }
 
     private static String party(RadiusConflictParty party) {

@@ -129,6 +129,21 @@ final class SessionTableAlertsTest {
     }
 
     @Test
+    void poolThatLeftTheScope_isReleasedWithoutTheOtherPoolsOfTheBng() {
+        nexus.post("groups", "{'id':'town','pools':['homes','flats']}");
+        Caller bng = nexus.bng("bng-1", "town");
+        bng.sendTable(ANN, BOB);
+        nexus.http.send("PUT", "/api/v1/groups/town", "{\"pools\":[\"homes\"]}");
+        nexus.pass(80, bng);
+        assertThat(nexus.alert("BNG_SESSIONS_UNPROTECTED")).contains("\"nexus release --bng=bng-1 --pool=flats\"");
+
+        nexus.post("gateways/bng-1/release", "{'pool_id':'flats'}");
+
+        assertThat(nexus.alertKinds()).isEmpty();
+        assertThat(nexus.get("allocations")).contains("10.0.0.2").doesNotContain("10.1.0.2");
+    }
+
+    @Test
     void overdueTable_raisesAnAlert_andALearningPoolOffersAWaiver() {
         Caller bng = nexus.bng("bng-1");
         bng.sendTable(ANN);
