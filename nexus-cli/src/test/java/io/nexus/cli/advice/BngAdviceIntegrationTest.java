@@ -19,6 +19,7 @@ import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
@@ -33,6 +34,7 @@ final class BngAdviceIntegrationTest extends AdviceScenarios {
             Map.of("NAS-Identifier", "first-bng", "NAS-IP-Address", "127.0.0.1");
 
     private final int disconnectPort = TestPorts.single();
+    private final Map<String, String> alertsThatMustEnd = new HashMap<>();
     private ManagedChannel channel;
     private SyncServiceBlockingStub api;
 
@@ -46,6 +48,12 @@ final class BngAdviceIntegrationTest extends AdviceScenarios {
     @AfterAll
     void closeChannel() {
         channel.shutdownNow();
+    }
+
+    /** Alerts follow a survey that runs every five seconds, so the scenarios share one wait. The map has each kind's subject. */
+    @AfterAll
+    void alertsHaveEnded() {
+        alertsThatMustEnd.forEach(this::awaitNoAlert);
     }
 
     @Override
@@ -86,7 +94,7 @@ final class BngAdviceIntegrationTest extends AdviceScenarios {
         assertThat(disconnect(alert)).contains("second").doesNotContain("holder");
         report("Stop", "second", LOOPBACK_BNG, address);
 
-        awaitNoAlert("ADDRESS_CONFLICT", address);
+        alertsThatMustEnd.put("ADDRESS_CONFLICT", address);
         assertThat(nexus.ok("nexus lookup holder")).contains(address);
     }
 
@@ -103,7 +111,7 @@ final class BngAdviceIntegrationTest extends AdviceScenarios {
 
         nexus.follow(alert, "release");
 
-        awaitNoAlert("BNG_FAILOVER_BLOCKED", "failed");
+        alertsThatMustEnd.put("BNG_FAILOVER_BLOCKED", "failed");
         assertThat(login("ann@failover.example", "standby")).contains("reply:Framed-IP-Address", net + "0");
         assertThat(login("bob@failover.example", "standby")).contains("reply:Framed-IP-Address", net + "1");
     }
@@ -120,7 +128,7 @@ final class BngAdviceIntegrationTest extends AdviceScenarios {
         nexus.follow(alert, "bng request-table");
         sendTable(api, "edge", "unplaced", net + "8", net + "9");
 
-        awaitNoAlert("BNG_SESSIONS_UNPROTECTED", "edge");
+        alertsThatMustEnd.put("BNG_SESSIONS_UNPROTECTED", "edge");
         nexus.ok("nexus lookup user-" + net + "9");
 
         nexus.follow(nexus.refused("nexus bng sync edge -- true"), "bng request-table");
@@ -154,7 +162,7 @@ final class BngAdviceIntegrationTest extends AdviceScenarios {
                 .getAdvice();
         nexus.follow(advice, "pool resume", "POOL", "rekeyed", "BNG", "core");
 
-        awaitNoAlert("BNG_DUPLICATE_ID", "core");
+        alertsThatMustEnd.put("BNG_DUPLICATE_ID", "core");
         assertThat(nexus.ok("nexus lookup user-" + net + "8")).contains("rekeyed");
         allocate("rekeyed", "newcomer");
     }

@@ -241,7 +241,7 @@ final class PoolAdviceIntegrationTest extends AdviceScenarios {
         nexus.follow(errors.toString(), "key revoke");
 
         assertThat(nexus.ok("nexus key list")).containsPattern("unseen .*REVOKED");
-        nexus.ok("nexus " + String.join(" ", create));
+        nexus.ok("nexus key create unseen --role=reader");
     }
 
     @Test
