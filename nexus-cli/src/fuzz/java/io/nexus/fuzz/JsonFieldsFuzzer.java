@@ -32,7 +32,7 @@ final class JsonFieldsFuzzer {
                 refusesOrReturns(() -> assertThat(fields.nonEmptyText(name)).isEqualTo(fields.text(name)));
                 refusesOrReturns(() -> assertThat(fields.textList(name)).doesNotContainNull());
                 refusesOrReturns(() -> assertThat(fields.textMap(name)).doesNotContainValue(null));
-                refusesOrReturns(() -> fields.integerList(name));
+                refusesOrReturns(() -> fields.integerList(name, 0, 100));
                 refusesOrReturns(() -> fields.integerOrNull(name));
                 refusesOrReturns(() -> fields.flag(name));
             }

@@ -3,13 +3,13 @@ package io.nexus.cli.apply;
 import io.nexus.api.v1.Group;
 import io.nexus.api.v1.Isp;
 import io.nexus.server.mapping.CatalogueMapper;
-import io.nexus.server.mapping.PoolMapper;
 import io.nexus.server.service.check.ConfigurationChange;
 import io.nexus.server.service.check.LoginRoute;
 import io.nexus.server.service.check.PoolConfiguration;
 import io.nexus.server.service.check.PoolsByAddress;
 import io.nexus.server.service.pool.IspService;
 import io.nexus.server.service.pool.PoolRequestValidator;
+import io.nexus.server.service.pool.PoolSpecMapper;
 import io.nexus.statemachine.model.IspSpec;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
@@ -40,8 +40,8 @@ final class ClusterConfiguration implements PoolConfiguration {
     }
 
     static PoolSpec draining(PoolSpec pool) {
-        return PoolRequestValidator.spec(PoolMapper.request(
-                PoolMapper.spec(pool).toBuilder().setDraining(true).build()));
+        return PoolRequestValidator.spec(
+                PoolSpecMapper.message(pool).toBuilder().setDraining(true).build());
     }
 
     static IspSpec specOf(Isp isp) {

@@ -10,9 +10,9 @@ import io.nexus.api.v1.ReserveRequest;
 import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.transfer.ReservedRow;
 import io.nexus.server.mapping.CatalogueMapper;
-import io.nexus.server.mapping.PoolMapper;
 import io.nexus.server.service.pool.IspService;
 import io.nexus.server.service.pool.PoolRequestValidator;
+import io.nexus.server.service.pool.PoolSpecMapper;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.IspEntry;
 import io.nexus.statemachine.model.PoolSpec;
@@ -45,10 +45,10 @@ import org.snakeyaml.engine.v2.schema.CoreSchema;
 public final class ConfigExport {
     private static final Map<String, Object> POOL_DEFAULTS = defaults(
             ObjectKind.POOL,
-            PoolMapper.spec(PoolRequestValidator.spec(PoolMapper.request(io.nexus.api.v1.PoolSpec.newBuilder()
+            PoolSpecMapper.message(PoolRequestValidator.spec(io.nexus.api.v1.PoolSpec.newBuilder()
                     .setId("defaults")
                     .setCidr("192.0.2.0/24")
-                    .build()))));
+                    .build())));
     private static final Map<String, Object> ISP_DEFAULTS = defaults(
             ObjectKind.ISP,
             CatalogueMapper.isp(new IspEntry(
@@ -128,7 +128,7 @@ public final class ConfigExport {
         if (pool.cidr().family() == Family.IPV6) {
             defaults.remove("prefix_length");
         }
-        return without(defaults, ObjectKind.POOL.values(PoolMapper.spec(pool)));
+        return without(defaults, ObjectKind.POOL.values(PoolSpecMapper.message(pool)));
     }
 
     static Map<String, Object> statedValues(Isp isp) {

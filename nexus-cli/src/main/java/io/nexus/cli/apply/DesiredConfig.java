@@ -3,7 +3,6 @@ package io.nexus.cli.apply;
 import io.nexus.api.v1.CreateGroupRequest;
 import io.nexus.api.v1.Isp;
 import io.nexus.server.mapping.CatalogueMapper;
-import io.nexus.server.mapping.PoolMapper;
 import io.nexus.server.service.RequestValidator;
 import io.nexus.server.service.pool.IspService;
 import io.nexus.server.service.pool.PoolRequestValidator;
@@ -36,7 +35,7 @@ public final class DesiredConfig {
         Map<String, Definition> poolAndGroupIds = new HashMap<>();
         for (Definition source : files.of(ObjectKind.POOL)) {
             var pool = (io.nexus.api.v1.PoolSpec) source.message();
-            source.validated(() -> PoolRequestValidator.spec(PoolMapper.request(pool)))
+            source.validated(() -> PoolRequestValidator.spec(pool))
                     .filter(spec -> isFirst(spec.id(), source, poolAndGroupIds))
                     .ifPresent(spec -> pools.put(spec.id(), new Defined<>(spec, source)));
             Defined<PoolSpec> valid = pools.get(pool.getId());

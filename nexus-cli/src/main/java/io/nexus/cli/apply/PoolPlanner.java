@@ -6,7 +6,7 @@ import io.nexus.cli.apply.Change.Action;
 import io.nexus.cli.apply.Change.Difference;
 import io.nexus.cli.apply.Change.Subject;
 import io.nexus.cluster.common.Remedy;
-import io.nexus.server.mapping.PoolMapper;
+import io.nexus.server.service.pool.PoolSpecMapper;
 import io.nexus.statemachine.model.PoolSpec;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -55,7 +55,7 @@ final class PoolPlanner {
     private void planCreation(PoolSpec pool, Definition source) {
         Subject subject = Subject.of(ObjectKind.POOL, pool.id());
         CreatePoolRequest request = CreatePoolRequest.newBuilder()
-                .setSpec(PoolMapper.spec(pool))
+                .setSpec(PoolSpecMapper.message(pool))
                 .setNode(source.nodeName())
                 .build();
         Map<String, Object> values = ConfigExport.statedValues(pool);

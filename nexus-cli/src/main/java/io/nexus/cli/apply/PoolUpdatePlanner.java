@@ -8,8 +8,8 @@ import io.nexus.cli.apply.Change.Subject;
 import io.nexus.cli.apply.DesiredConfig.Defined;
 import io.nexus.cli.transfer.ImportRow;
 import io.nexus.cluster.common.Remedy;
-import io.nexus.server.mapping.PoolMapper;
 import io.nexus.server.service.check.RouteChecks;
+import io.nexus.server.service.pool.PoolSpecMapper;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.PoolSpec;
@@ -54,14 +54,14 @@ final class PoolUpdatePlanner {
     }
 
     void plan() {
-        io.nexus.api.v1.PoolSpec.Builder spec = PoolMapper.spec(after).toBuilder();
+        io.nexus.api.v1.PoolSpec.Builder spec = PoolSpecMapper.message(after).toBuilder();
         before.metadata().forEach((key, value) -> {
             if (RunningPool.isImportNote(key) && !spec.containsMetadata(key)) {
                 spec.putMetadata(key, value);
             }
         });
         List<Difference> differences = Difference.between(
-                ObjectKind.POOL.values(PoolMapper.spec(before)), ObjectKind.POOL.values(spec.build()));
+                ObjectKind.POOL.values(PoolSpecMapper.message(before)), ObjectKind.POOL.values(spec.build()));
         differences.forEach(difference -> fields.add(difference.field()));
         if (!fields.isEmpty()) {
             check();
@@ -73,8 +73,8 @@ final class PoolUpdatePlanner {
                 differences,
                 source,
                 client -> client.updatePool(request)
-                        .thenApply(
-                                stored -> PoolMapper.spec(RunningPool.of(stored).settled()))));
+                        .thenApply(stored ->
+                                PoolSpecMapper.message(RunningPool.of(stored).settled()))));
         String node = source.nodeName();
         if (!node.isEmpty()
                 && !node.equals(current.status().getNode())
@@ -145,7 +145,7 @@ final class PoolUpdatePlanner {
         if (!after.addresses().contains(before.addresses())) {
             Remedy command = resize(after);
             if (fields.contains("gateway")) {
-                command.option("--gateway", PoolMapper.spec(after).getGateway());
+                command.option("--gateway", PoolSpecMapper.message(after).getGateway());
             }
             stop(
                     after.addressesField(),

@@ -5,7 +5,7 @@ import io.nexus.api.client.NexusClient;
 import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.UpdatePoolRequest;
-import io.nexus.server.mapping.PoolMapper;
+import io.nexus.server.service.pool.PoolSpecMapper;
 import java.util.List;
 import java.util.UUID;
 
@@ -65,7 +65,7 @@ public record PoolUpdate(PoolSpec from, PoolSpec to) {
 
     /** Spells the settings as the cluster returns them. */
     private static PoolSpec asStored(PoolSpec pool) {
-        return PoolMapper.spec(TargetPool.validate(pool));
+        return PoolSpecMapper.message(TargetPool.validate(pool));
     }
 
     private static List<Object> values(PoolSpec pool, FieldDescriptor field) {

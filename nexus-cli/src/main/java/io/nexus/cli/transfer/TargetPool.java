@@ -3,7 +3,6 @@ package io.nexus.cli.transfer;
 import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.Pool;
-import io.nexus.server.mapping.PoolMapper;
 import io.nexus.server.service.pool.PoolRequestValidator;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AddressRange;
@@ -43,7 +42,7 @@ public final class TargetPool {
      * @throws io.nexus.cluster.error.ProblemException if the spec is invalid
      */
     static PoolSpec validate(io.nexus.api.v1.PoolSpec spec) {
-        return PoolRequestValidator.spec(PoolMapper.request(spec));
+        return PoolRequestValidator.spec(spec);
     }
 
     /** Returns the settings of a pool of the cluster, including a shrink in progress. */

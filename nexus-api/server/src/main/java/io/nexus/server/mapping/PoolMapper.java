@@ -3,13 +3,11 @@ package io.nexus.server.mapping;
 import io.nexus.api.v1.Forecast;
 import io.nexus.api.v1.ListReservationsResponse;
 import io.nexus.api.v1.Pool;
-import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.Reservation;
 import io.nexus.api.v1.ReserveRequest;
 import io.nexus.api.v1.ReserveResponse;
 import io.nexus.api.v1.Shrinking;
 import io.nexus.api.v1.UpdatePoolRequest;
-import io.nexus.cluster.error.Problem;
 import io.nexus.crdt.Token;
 import io.nexus.server.service.Requests;
 import io.nexus.server.service.directory.PoolForecast;
@@ -17,47 +15,19 @@ import io.nexus.server.service.history.UnitReader;
 import io.nexus.server.service.pool.PoolReader.ReservationListing;
 import io.nexus.server.service.pool.PoolService;
 import io.nexus.server.service.pool.PoolService.PoolView;
-import io.nexus.statemachine.model.AllocPolicy;
-import io.nexus.statemachine.model.HoldPolicy;
-import io.nexus.statemachine.model.PoolOptions;
+import io.nexus.server.service.pool.PoolSpecMapper;
 import io.nexus.statemachine.model.PoolRange;
-import io.nexus.statemachine.model.PoolTerms;
-import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.StaticOrigin;
 import java.util.List;
-import java.util.Objects;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /** Converts pools and reservations between {@code nexus.v1} messages and service values. Stateless. */
 public final class PoolMapper {
     private PoolMapper() {}
 
-    public static Requests.NewPool request(PoolSpec spec) {
-        return new Requests.NewPool(
-                spec.getId(),
-                spec.getCidr(),
-                spec.getPrefixLength(),
-                spec.getGateway(),
-                spec.getExclusionsList(),
-                spec.getDnsList(),
-                spec.getSpace(),
-                spec.getDefaultTtlSeconds(),
-                spec.getMetadataMap(),
-                terms(spec),
-                Integer.toUnsignedLong(spec.getReplicas()),
-                new Requests.PoolOptions(
-                        spec.getRange(),
-                        spec.getAllAddresses(),
-                        spec.getRadiusAttribute(),
-                        spec.getBlockLength(),
-                        spec.getSharedRange(),
-                        spec.getOnRequestList()));
-    }
-
     public static Requests.PoolChange request(UpdatePoolRequest request) {
         return new Requests.PoolChange(
-                request(request.getSpec()),
+                request.getSpec(),
                 new TreeSet<>(request.getFieldsList()),
                 request.getTakeShare(),
                 request.hasIfRevision() ? Integer.valueOf(request.getIfRevision()) : null);
@@ -76,7 +46,7 @@ public final class PoolMapper {
 
     public static Pool pool(PoolView view) {
         Pool.Builder pool = Pool.newBuilder()
-                .setSpec(spec(view.entry().spec()))
+                .setSpec(PoolSpecMapper.message(view.entry().spec()))
                 .setInstance(view.entry().instance())
                 .setRevision(view.entry().revision())
                 .setSegment(view.entry().segment())
@@ -110,23 +80,6 @@ public final class PoolMapper {
         }
         String leader = view.leader();
         return (leader == null ? pool : pool.setOwner(leader)).build();
-    }
-
-    public static PoolSpec spec(io.nexus.statemachine.model.PoolSpec spec) {
-        PoolSpec.Builder builder = PoolSpec.newBuilder()
-                .setId(spec.id())
-                .setCidr(spec.subnet().toString())
-                .setPrefixLength(spec.unitLength())
-                .setSpace(spec.space())
-                .setDefaultTtlSeconds(spec.defaultTtlSeconds())
-                .setReplicas(spec.replicas())
-                .putAllMetadata(spec.metadata());
-        spec.exclusions().forEach(range -> builder.addExclusions(range.toString()));
-        spec.dns().forEach(server -> builder.addDns(server.address()));
-        put(spec.terms(), builder);
-        put(spec.options(), builder);
-        Prefix gateway = spec.gateway();
-        return (gateway == null ? builder : builder.setGateway(gateway.address())).build();
     }
 
     /** Builds the response to a create or an update. */
@@ -163,48 +116,6 @@ public final class PoolMapper {
                 .build();
     }
 
-    private static Requests.Terms terms(PoolSpec spec) {
-        return new Requests.Terms(
-                policy(spec.getPolicy()),
-                holdPolicy(spec.getHoldPolicy()),
-                spec.hasHoldSeconds() ? spec.getHoldSeconds() : null,
-                spec.hasQuarantineSeconds() ? spec.getQuarantineSeconds() : null,
-                spec.hasDeclineSeconds() ? spec.getDeclineSeconds() : null,
-                spec.hasOfferSeconds() ? spec.getOfferSeconds() : null,
-                spec.getSubscriberLimit(),
-                spec.hasHistorySeconds() ? spec.getHistorySeconds() : null,
-                spec.getDraining(),
-                spec.getThresholdsList().stream().map(Integer::toUnsignedLong).toList(),
-                spec.hasThresholdHysteresis() ? Integer.toUnsignedLong(spec.getThresholdHysteresis()) : null);
-    }
-
-    private static void put(PoolTerms terms, PoolSpec.Builder spec) {
-        spec.setPolicyValue(terms.policy().code())
-                .setHoldPolicyValue(terms.holdPolicy().code())
-                .setHoldSeconds(terms.holdSeconds())
-                .setQuarantineSeconds(terms.quarantineSeconds())
-                .setDeclineSeconds(terms.declineSeconds())
-                .setOfferSeconds(terms.offerSeconds())
-                .setSubscriberLimit(terms.subscriberLimit())
-                .setHistorySeconds(terms.historySeconds())
-                .setDraining(terms.draining())
-                .addAllThresholds(terms.thresholds().percents())
-                .setThresholdHysteresis(terms.thresholds().hysteresis());
-    }
-
-    private static void put(PoolOptions options, PoolSpec.Builder spec) {
-        spec.setAllAddresses(options.allAddresses())
-                .setBlockLength(options.blockLength())
-                .setSharedRange(Objects.toString(options.sharedRange(), ""));
-        options.onRequest().forEach(range -> spec.addOnRequest(range.toString()));
-        if (options.range() != null) {
-            spec.setRange(options.range().addresses().firstToLast());
-        }
-        if (options.radiusAttribute() != null) {
-            spec.setRadiusAttribute(options.radiusAttribute().text());
-        }
-    }
-
     private static Shrinking shrinking(PoolService.PoolView view) {
         long last = view.lastEndMillis();
         PoolRange range = view.entry().spec().range();
@@ -224,25 +135,5 @@ public final class PoolMapper {
             builder.setNetPerHour1H(forecast.perHourNow()).setNetPerHour24H(forecast.perHourDay());
         }
         return builder.build();
-    }
-
-    private static @Nullable AllocPolicy policy(io.nexus.api.v1.AllocPolicy policy) {
-        return switch (policy) {
-            case ALLOC_POLICY_UNSPECIFIED -> null;
-            case UNRECOGNIZED ->
-                throw Problem.field("policy", "This version of Nexus does not know the allocation policy.")
-                        .exception();
-            default -> AllocPolicy.ofCode(policy.getNumber());
-        };
-    }
-
-    private static @Nullable HoldPolicy holdPolicy(io.nexus.api.v1.HoldPolicy policy) {
-        return switch (policy) {
-            case HOLD_POLICY_UNSPECIFIED -> null;
-            case UNRECOGNIZED ->
-                throw Problem.field("hold_policy", "This version of Nexus does not know the hold policy.")
-                        .exception();
-            default -> HoldPolicy.ofCode(policy.getNumber());
-        };
     }
 }

@@ -1,8 +1,7 @@
 package io.nexus.server.service;
 
-import io.nexus.statemachine.model.AllocPolicy;
+import io.nexus.api.v1.PoolSpec;
 import io.nexus.statemachine.model.Claimant;
-import io.nexus.statemachine.model.HoldPolicy;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedSet;
@@ -38,7 +37,7 @@ final class RequestFingerprint {
         } else if (value instanceof List<?> || value instanceof SortedSet<?>) {
             return ((Collection<?>) value)
                     .stream().map(RequestFingerprint::text).collect(Collectors.joining(", ", "[", "]"));
-        } else if (value instanceof Requests.NewPool pool) {
+        } else if (value instanceof PoolSpec pool) {
             return poolText(pool);
         } else if (value instanceof Claimant claimant) {
             return claimantText(claimant);
@@ -47,71 +46,59 @@ final class RequestFingerprint {
                 "A request fingerprint cannot contain a " + value.getClass().getName());
     }
 
-    private static String poolText(Requests.NewPool pool) {
-        String metadata = new TreeMap<>(pool.metadata())
+    private static String poolText(PoolSpec pool) {
+        String metadata = new TreeMap<>(pool.getMetadataMap())
                 .entrySet().stream()
                         .map(entry -> entry.getKey() + "=" + entry.getValue())
                         .collect(Collectors.joining(", ", "{", "}"));
-        return "NewPool[id=" + pool.id()
-                + ", cidr=" + pool.cidr()
-                + ", prefixLength=" + pool.prefixLength()
-                + ", gateway=" + pool.gateway()
-                + ", exclusions=" + text(pool.exclusions())
-                + ", dns=" + text(pool.dns())
-                + ", space=" + pool.space()
-                + ", defaultTtlSeconds=" + pool.defaultTtlSeconds()
+        return "NewPool[id=" + pool.getId()
+                + ", cidr=" + pool.getCidr()
+                + ", prefixLength=" + pool.getPrefixLength()
+                + ", gateway=" + pool.getGateway()
+                + ", exclusions=" + text(pool.getExclusionsList())
+                + ", dns=" + text(pool.getDnsList())
+                + ", space=" + pool.getSpace()
+                + ", defaultTtlSeconds=" + pool.getDefaultTtlSeconds()
                 + ", metadata=" + metadata
-                + ", terms=" + termsText(pool.terms())
-                + ", replicas=" + pool.replicas()
-                + ", options=" + optionsText(pool.options())
+                + ", terms=" + termsText(pool)
+                + ", replicas=" + Integer.toUnsignedString(pool.getReplicas())
+                + ", options=" + optionsText(pool)
                 + "]";
     }
 
-    private static String termsText(Requests.Terms terms) {
-        return "Terms[policy=" + policyText(terms.policy())
-                + ", holdPolicy=" + holdPolicyText(terms.holdPolicy())
-                + ", holdSeconds=" + terms.holdSeconds()
-                + ", quarantineSeconds=" + terms.quarantineSeconds()
-                + ", declineSeconds=" + terms.declineSeconds()
-                + ", offerSeconds=" + terms.offerSeconds()
-                + ", subscriberLimit=" + terms.subscriberLimit()
-                + ", historySeconds=" + terms.historySeconds()
-                + ", draining=" + terms.draining()
-                + ", thresholds=" + text(terms.thresholds())
-                + ", thresholdHysteresis=" + terms.thresholdHysteresis()
+    private static String termsText(PoolSpec pool) {
+        return "Terms[policy=" + policyText(pool.getPolicy())
+                + ", holdPolicy=" + policyText(pool.getHoldPolicy())
+                + ", holdSeconds=" + (pool.hasHoldSeconds() ? pool.getHoldSeconds() : "null")
+                + ", quarantineSeconds=" + (pool.hasQuarantineSeconds() ? pool.getQuarantineSeconds() : "null")
+                + ", declineSeconds=" + (pool.hasDeclineSeconds() ? pool.getDeclineSeconds() : "null")
+                + ", offerSeconds=" + (pool.hasOfferSeconds() ? pool.getOfferSeconds() : "null")
+                + ", subscriberLimit=" + pool.getSubscriberLimit()
+                + ", historySeconds=" + (pool.hasHistorySeconds() ? pool.getHistorySeconds() : "null")
+                + ", draining=" + pool.getDraining()
+                + ", thresholds="
+                + text(pool.getThresholdsList().stream()
+                        .map(Integer::toUnsignedLong)
+                        .toList())
+                + ", thresholdHysteresis="
+                + (pool.hasThresholdHysteresis() ? Integer.toUnsignedString(pool.getThresholdHysteresis()) : "null")
                 + "]";
     }
 
-    private static String optionsText(Requests.PoolOptions options) {
-        return "PoolOptions[range=" + options.range()
-                + ", allAddresses=" + options.allAddresses()
-                + ", radiusAttribute=" + options.radiusAttribute()
-                + (options.blockLength() == 0 ? "" : ", blockLength=" + options.blockLength())
-                + (options.sharedRange().isEmpty() ? "" : ", sharedRange=" + options.sharedRange())
-                + (options.onRequest().isEmpty() ? "" : ", onRequest=" + text(options.onRequest()))
+    private static String optionsText(PoolSpec pool) {
+        return "PoolOptions[range=" + pool.getRange()
+                + ", allAddresses=" + pool.getAllAddresses()
+                + ", radiusAttribute=" + pool.getRadiusAttribute()
+                + (pool.getBlockLength() == 0 ? "" : ", blockLength=" + pool.getBlockLength())
+                + (pool.getSharedRange().isEmpty() ? "" : ", sharedRange=" + pool.getSharedRange())
+                + (pool.getOnRequestCount() == 0 ? "" : ", onRequest=" + text(pool.getOnRequestList()))
                 + "]";
     }
 
-    private static String policyText(@Nullable AllocPolicy policy) {
-        if (policy == null) {
-            return "null";
-        }
-        return switch (policy) {
-            case ROTATE -> "ROTATE";
-            case LOWEST -> "LOWEST";
-            case LRU -> "LRU";
-            case RANDOM -> "RANDOM";
-        };
-    }
-
-    private static String holdPolicyText(@Nullable HoldPolicy policy) {
-        if (policy == null) {
-            return "null";
-        }
-        return switch (policy) {
-            case SOFT -> "SOFT";
-            case STRICT -> "STRICT";
-        };
+    /** Returns {@code LRU} for {@code ALLOC_POLICY_LRU}. These names cannot change, because they are part of the API. */
+    private static String policyText(Enum<?> policy) {
+        String name = policy.name().substring(policy.name().lastIndexOf('_') + 1);
+        return name.equals("UNSPECIFIED") ? "null" : name;
     }
 
     private static String claimantText(Claimant claimant) {

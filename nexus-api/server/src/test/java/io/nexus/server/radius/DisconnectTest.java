@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.nexus.api.v1.PoolSpec;
 import io.nexus.cluster.raft.Author;
 import io.nexus.server.config.ClientsFiles;
 import io.nexus.server.config.RadiusClient;
@@ -85,7 +86,7 @@ final class DisconnectTest {
     void createPools() {
         node.createPool("red", "10.0.0.0/22", 900);
         node.createPool("blue", "10.1.0.0/24", 900);
-        Requests.NewPool v6 = NewPools.of("v6", "2001:db8::/48", 64, "", List.of(), List.of(), "", 900, Map.of());
+        PoolSpec v6 = NewPools.of("v6", "2001:db8::/48", 64, "", List.of(), List.of(), "", 900, Map.of());
         cluster.pools.create(v6, "", Idempotency.NONE, admin()).join();
         client("127.1.0.0/16", 3799, "", "");
     }
@@ -188,10 +189,7 @@ final class DisconnectTest {
             report("Start", "user" + i, "s" + i, BNG, "10.0." + (1 + i / 200) + "." + (1 + i % 200));
         }
         assertThatThrownBy(() -> plan(new Selection("", "", "", "red", 0))).hasMessageContaining("not draining");
-        Requests.Terms draining =
-                new Requests.Terms(null, null, null, null, null, null, 0, null, true, List.of(), null);
-        Requests.NewPool body = new Requests.NewPool(
-                "red", "", 0, "", List.of(), List.of(), "", 0, Map.of(), draining, 0, Requests.PoolOptions.DEFAULT);
+        PoolSpec body = PoolSpec.newBuilder().setId("red").setDraining(true).build();
         cluster.pools
                 .update(new Requests.PoolChange(body, Set.of("draining"), false, null), Idempotency.NONE, admin())
                 .join();

@@ -1,5 +1,6 @@
 package io.nexus.server.radius;
 
+import io.nexus.api.v1.PoolSpec;
 import io.nexus.cluster.common.concurrent.Scheduler;
 import io.nexus.server.config.InterimInterval;
 import io.nexus.server.config.NetmaskMeaning;
@@ -69,7 +70,7 @@ final class RadiusNode implements AutoCloseable {
         cluster.pools.update(change, Idempotency.NONE, LocalCluster.deadline()).join();
     }
 
-    private static Requests.NewPool pool(String id, String cidr, long ttlSeconds) {
+    private static PoolSpec pool(String id, String cidr, long ttlSeconds) {
         return NewPools.of(id, cidr, 0, "", List.of(), List.of(), "", ttlSeconds, Map.of());
     }
 

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.nexus.api.v1.PoolSpec;
 import io.nexus.cluster.error.Problem;
 import io.nexus.server.local.LocalCluster;
 import io.nexus.server.radius.packet.RadiusPacket;
 import io.nexus.server.service.Idempotency;
 import io.nexus.server.service.NewPools;
-import io.nexus.server.service.Requests;
 import io.nexus.statemachine.model.Reason;
 import java.util.HashMap;
 import java.util.List;
@@ -32,8 +32,7 @@ class ReportInANewPoolTest {
 
     @BeforeEach
     void holdBarriers() {
-        Requests.NewPool prefixes =
-                NewPools.of("known", "2001:db8::/48", 56, "", List.of(), List.of(), "", 3_600, Map.of());
+        PoolSpec prefixes = NewPools.of("known", "2001:db8::/48", 56, "", List.of(), List.of(), "", 3_600, Map.of());
         node.cluster
                 .pools
                 .create(prefixes, "", Idempotency.NONE, LocalCluster.deadline())

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.nexus.api.v1.PoolSpec;
 import io.nexus.cluster.error.ProblemException;
 import io.nexus.server.config.InterimInterval;
 import io.nexus.server.local.LocalCluster;
 import io.nexus.server.radius.packet.RadiusPacket;
 import io.nexus.server.service.Idempotency;
 import io.nexus.server.service.NewPools;
-import io.nexus.server.service.Requests;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.ExpiryLimits;
@@ -417,8 +417,7 @@ class ReportOnALaggingNodeTest {
     }
 
     private void createPrefixPool() {
-        Requests.NewPool prefixes =
-                NewPools.of("pd", "2001:db8::/48", 56, "", List.of(), List.of(), "", 3_600, Map.of());
+        PoolSpec prefixes = NewPools.of("pd", "2001:db8::/48", 56, "", List.of(), List.of(), "", 3_600, Map.of());
         node.cluster
                 .pools
                 .create(prefixes, "", Idempotency.NONE, LocalCluster.deadline())

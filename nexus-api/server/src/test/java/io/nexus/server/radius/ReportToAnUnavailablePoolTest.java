@@ -3,12 +3,12 @@ package io.nexus.server.radius;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nexus.api.v1.PoolSpec;
 import io.nexus.cluster.error.ProblemException;
 import io.nexus.server.local.LocalCluster;
 import io.nexus.server.radius.packet.RadiusPacket;
 import io.nexus.server.service.Idempotency;
 import io.nexus.server.service.NewPools;
-import io.nexus.server.service.Requests;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.Reason;
 import java.util.List;
@@ -28,8 +28,7 @@ final class ReportToAnUnavailablePoolTest {
     void updateOfAnOpenSession_extendsItsPrefix(String type, String session, Reason failure, boolean isExtended) {
         try (RadiusNode node = new RadiusNode()) {
             node.createPool("v4", "10.1.0.0/29", 3_600);
-            Requests.NewPool prefixes =
-                    NewPools.of("pd", "2001:db8::/48", 56, "", List.of(), List.of(), "", 3_600, Map.of());
+            PoolSpec prefixes = NewPools.of("pd", "2001:db8::/48", 56, "", List.of(), List.of(), "", 3_600, Map.of());
             node.cluster
                     .pools
                     .create(prefixes, "", Idempotency.NONE, LocalCluster.deadline())

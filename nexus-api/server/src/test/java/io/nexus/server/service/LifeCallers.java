@@ -3,6 +3,7 @@ package io.nexus.server.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.v1.AllocateRequest;
+import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.cluster.error.Problems;
 import io.nexus.server.service.LifeTruth.Has;
@@ -42,8 +43,8 @@ final class LifeCallers {
 
     /* --------------- pools --------------- */
 
-    CompletableFuture<?> create(LifeNode node, Requests.NewPool request) {
-        Pool pool = pools.computeIfAbsent(request.id(), id -> new Pool());
+    CompletableFuture<?> create(LifeNode node, PoolSpec request) {
+        Pool pool = pools.computeIfAbsent(request.getId(), id -> new Pool());
         int before = pool.ends;
         boolean wasEnding = pool.ending > 0;
         return note("create", node.pools.create(request, "", Idempotency.NONE, node.context()))

@@ -2,6 +2,7 @@ package io.nexus.server.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.api.v1.PoolSpec;
 import io.nexus.cluster.raft.CommandRouter;
 import io.nexus.server.local.LocalRouter;
 import io.nexus.server.service.LifeTruth.Has;
@@ -160,7 +161,7 @@ final class LifeWorld {
         }
     }
 
-    private static Requests.NewPool pool(String id, String cidr) {
+    private static PoolSpec pool(String id, String cidr) {
         return NewPools.of(id, cidr, 0, "", List.of(), List.of(), "", 0, Map.of());
     }
 

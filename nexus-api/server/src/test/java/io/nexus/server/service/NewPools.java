@@ -1,13 +1,14 @@
 package io.nexus.server.service;
 
+import io.nexus.api.v1.PoolSpec;
 import java.util.List;
 import java.util.Map;
 
-/** Creates a {@link Requests.NewPool} with defaults for the values that most tests do not vary. */
+/** Creates a {@link PoolSpec} with defaults for the values that most tests do not vary. */
 public final class NewPools {
     private NewPools() {}
 
-    public static Requests.NewPool of(
+    public static PoolSpec of(
             String id,
             String cidr,
             int prefixLength,
@@ -17,18 +18,16 @@ public final class NewPools {
             String space,
             long defaultTtlSeconds,
             Map<String, String> metadata) {
-        return new Requests.NewPool(
-                id,
-                cidr,
-                prefixLength,
-                gateway,
-                exclusions,
-                dns,
-                space,
-                defaultTtlSeconds,
-                metadata,
-                Requests.Terms.DEFAULT,
-                0,
-                Requests.PoolOptions.DEFAULT);
+        return PoolSpec.newBuilder()
+                .setId(id)
+                .setCidr(cidr)
+                .setPrefixLength(prefixLength)
+                .setGateway(gateway)
+                .addAllExclusions(exclusions)
+                .addAllDns(dns)
+                .setSpace(space)
+                .setDefaultTtlSeconds(defaultTtlSeconds)
+                .putAllMetadata(metadata)
+                .build();
     }
 }

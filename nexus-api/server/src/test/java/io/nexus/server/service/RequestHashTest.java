@@ -4,6 +4,7 @@ import static io.nexus.server.local.LocalCluster.deadline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.v1.ConfirmRequest;
+import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.cluster.membership.ClusterView;
 import io.nexus.cluster.membership.ring.ReplicationFactor;
@@ -40,7 +41,6 @@ import io.nexus.statemachine.model.Role;
 import io.nexus.statemachine.rows.CountersRow;
 import java.time.InstantSource;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -77,7 +77,7 @@ class RequestHashTest {
 
     @Test
     void poolRequests() {
-        Requests.NewPool plain = pool("p", "10.0.0.0/24");
+        PoolSpec plain = pool("p", "10.0.0.0/24");
         check(cluster.pools.create(plain, "", ID, deadline()), "4af2f353e1570494 7439b957");
         check(
                 cluster.pools.create(withEverySetting("q", AllocPolicy.LRU, HoldPolicy.STRICT), "", ID, deadline()),
@@ -245,30 +245,41 @@ class RequestHashTest {
                 .entry();
     }
 
-    private static Requests.NewPool pool(String id, String cidr) {
+    private static PoolSpec pool(String id, String cidr) {
         return NewPools.of(id, cidr, 0, "", List.of(), List.of(), "", 600, Map.of());
     }
 
-    static Requests.NewPool withEverySetting(String id, AllocPolicy policy, HoldPolicy holdPolicy) {
-        Map<String, String> metadata = new LinkedHashMap<>();
-        metadata.put("site", "Zürich");
-        metadata.put("rack", "7");
-        return new Requests.NewPool(
-                id,
-                "10.1.0.0/24",
-                32,
-                "10.1.0.1",
-                List.of("10.1.0.11", "10.1.0.12"),
-                List.of("192.0.2.1"),
-                "vrf",
-                600,
-                metadata,
-                new Requests.Terms(policy, holdPolicy, 1L, 2L, 3L, 4L, 5, 6L, true, List.of(80L, 90L), 7L),
-                3,
-                new Requests.PoolOptions("10.1.0.10-10.1.0.99", true, "Framed-IP-Address", 0, "", List.of()));
+    static PoolSpec withEverySetting(String id, AllocPolicy policy, HoldPolicy holdPolicy) {
+        return PoolSpec.newBuilder()
+                .setId(id)
+                .setCidr("10.1.0.0/24")
+                .setPrefixLength(32)
+                .setGateway("10.1.0.1")
+                .addAllExclusions(List.of("10.1.0.11", "10.1.0.12"))
+                .addDns("192.0.2.1")
+                .setSpace("vrf")
+                .setDefaultTtlSeconds(600)
+                .putMetadata("site", "Zürich")
+                .putMetadata("rack", "7")
+                .setPolicyValue(policy.code())
+                .setHoldPolicyValue(holdPolicy.code())
+                .setHoldSeconds(1)
+                .setQuarantineSeconds(2)
+                .setDeclineSeconds(3)
+                .setOfferSeconds(4)
+                .setSubscriberLimit(5)
+                .setHistorySeconds(6)
+                .setDraining(true)
+                .addAllThresholds(List.of(80, 90))
+                .setThresholdHysteresis(7)
+                .setReplicas(3)
+                .setRange("10.1.0.10-10.1.0.99")
+                .setAllAddresses(true)
+                .setRadiusAttribute("Framed-IP-Address")
+                .build();
     }
 
-    private CompletableFuture<?> update(Requests.NewPool body) {
+    private CompletableFuture<?> update(PoolSpec body) {
         return cluster.pools.update(
                 new Requests.PoolChange(body, Set.of("policy", "dns", "metadata"), false, null), ID, deadline());
     }

@@ -1,7 +1,7 @@
 package io.nexus.server.simulation;
 
+import io.nexus.api.v1.PoolSpec;
 import io.nexus.server.service.Idempotency;
-import io.nexus.server.service.Requests;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -83,7 +83,7 @@ record Isp(
         for (String cidr : cidrs) {
             // The id decides the segment.
             String id = name + "-" + ids.size() + "-" + run.setupRandom().between(0, 99);
-            Requests.NewPool pool = settings.pool(id, cidr, prefixLength, ttlSeconds);
+            PoolSpec pool = settings.pool(id, cidr, prefixLength, ttlSeconds);
             segments.add(cluster.await(node.pools.create(pool, "", Idempotency.NONE, node.context()))
                     .pool()
                     .entry()

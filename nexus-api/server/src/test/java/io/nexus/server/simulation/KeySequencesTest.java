@@ -3,6 +3,7 @@ package io.nexus.server.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.v1.Allocation;
+import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.TablePage;
 import io.nexus.server.service.Idempotency;
 import io.nexus.server.service.NewPools;
@@ -191,7 +192,7 @@ class KeySequencesTest {
     }
 
     private void grow() {
-        Requests.NewPool wider = NewPools.of(pool, "10.0.0.0/29", 0, "", List.of(), List.of(), "", 0, Map.of());
+        PoolSpec wider = NewPools.of(pool, "10.0.0.0/29", 0, "", List.of(), List.of(), "", 0, Map.of());
         SimulatedNode node = cluster.nodes().get(0);
         cluster.await(node.pools.update(
                 new Requests.PoolChange(wider, Set.of("cidr"), false, null), Idempotency.NONE, node.context()));

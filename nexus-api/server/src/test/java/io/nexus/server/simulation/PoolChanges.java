@@ -1,5 +1,6 @@
 package io.nexus.server.simulation;
 
+import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.RepairPoolRequest;
 import io.nexus.server.service.Idempotency;
 import io.nexus.server.service.NewPools;
@@ -129,7 +130,7 @@ final class PoolChanges implements ApiObserver {
     }
 
     private void addPool() {
-        Requests.NewPool pool = new PoolSettings(settings.terms(), false)
+        PoolSpec pool = new PoolSettings(settings.terms(), false)
                 .pool(addedId, layout.added, topology.source.isIpv4() ? 0 : 56, (int)
                         growing.spec().defaultTtlSeconds());
         boolean[] needsLearn = {false};

@@ -1,5 +1,6 @@
 package io.nexus.server.simulation;
 
+import io.nexus.api.v1.PoolSpec;
 import io.nexus.cluster.error.Problem;
 import io.nexus.server.local.LocalCluster;
 import io.nexus.server.service.Idempotency;
@@ -150,19 +151,12 @@ final class ScriptedCluster implements AutoCloseable {
 
     private void createPool(String name, String cidr, ScriptStep step) {
         int segment = step.key("segment").map(Integer::parseInt).orElse(pools.size() % LocalCluster.SEGMENTS + 1);
-        Requests.Terms terms = new Requests.Terms(
+        PoolSpec terms = PoolSettings.terms(
                 ScriptStep.constant(AllocPolicy.class, step.key("selection").orElse("lowest")),
                 step.flag("strict") ? HoldPolicy.STRICT : HoldPolicy.SOFT,
-                Long.valueOf(step.key("hold").orElse("0")),
-                Long.valueOf(step.key("quarantine").orElse("0")),
-                null,
-                null,
-                0,
-                null,
-                false,
-                List.of(),
-                null);
-        Requests.NewPool request = new PoolSettings(terms, step.flag("blocks"))
+                Long.parseLong(step.key("hold").orElse("0")),
+                Long.parseLong(step.key("quarantine").orElse("0")));
+        PoolSpec request = new PoolSettings(terms, step.flag("blocks"))
                 .pool(
                         idInSegment(name, segment),
                         cidr,
@@ -175,7 +169,7 @@ final class ScriptedCluster implements AutoCloseable {
                         .await(node.pools.create(request, "", Idempotency.NONE, node.context()))
                         .pool()
                         .entry());
-        poolAndGroupIds.put(name, request.id());
+        poolAndGroupIds.put(name, request.getId());
     }
 
     /** The hash of a pool's id decides its segment. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.api.v1.Allocation;
+import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.SessionEnd;
 import io.nexus.api.v1.SyncGatewayResponse;
 import io.nexus.api.v1.TablePage;
@@ -644,7 +645,7 @@ class SyncSequencesTest {
     }
 
     private void exclude(String poolId, String address) {
-        Requests.NewPool excluding = NewPools.of(poolId, "", 0, "", List.of(address), List.of(), "", 0, Map.of());
+        PoolSpec excluding = NewPools.of(poolId, "", 0, "", List.of(address), List.of(), "", 0, Map.of());
         SimulatedNode node = cluster.nodes().get(0);
         cluster.await(node.pools.update(
                 new Requests.PoolChange(excluding, Set.of("exclusions"), false, null),

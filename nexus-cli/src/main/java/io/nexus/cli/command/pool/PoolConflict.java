@@ -6,8 +6,8 @@ import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.transfer.PoolUpdate;
 import io.nexus.cluster.common.DurationText;
 import io.nexus.cluster.common.Remedy;
-import io.nexus.server.mapping.PoolMapper;
 import io.nexus.server.service.pool.PoolRequestValidator;
+import io.nexus.server.service.pool.PoolSpecMapper;
 import io.nexus.statemachine.model.AddressRange;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -44,11 +44,11 @@ final class PoolConflict {
 
     /** @param arguments the command line of {@code pool create} */
     PoolConflict(PoolSpec existing, PoolSpec requested, ParseResult arguments) {
-        var validated = PoolRequestValidator.spec(PoolMapper.request(requested));
+        var validated = PoolRequestValidator.spec(requested);
         this.existing = existing;
-        this.requested = PoolMapper.spec(validated);
-        this.existingAddresses = PoolRequestValidator.spec(PoolMapper.request(addressesOnly(existing)))
-                .addresses();
+        this.requested = PoolSpecMapper.message(validated);
+        this.existingAddresses =
+                PoolRequestValidator.spec(addressesOnly(existing)).addresses();
         this.requestedAddresses = validated.addresses();
         this.arguments = arguments;
     }

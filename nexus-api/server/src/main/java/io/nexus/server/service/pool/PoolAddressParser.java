@@ -38,13 +38,13 @@ final class PoolAddressParser {
         }
     }
 
-    static Addresses ofNewPool(Requests.NewPool pool) {
-        AddressRange range = range(pool.cidr(), pool.options().range(), pool.prefixLength());
+    static Addresses ofNewPool(io.nexus.api.v1.PoolSpec pool) {
+        AddressRange range = range(pool.getCidr(), pool.getRange(), pool.getPrefixLength());
         if (range == null) {
-            return new Addresses(prefix(pool.cidr()), null, null);
+            return new Addresses(prefix(pool.getCidr()), null, null);
         }
-        Parsed<Prefix> gateway = TypedAddresses.address(pool.gateway());
-        Prefix subnet = namedSubnet(pool.cidr(), range);
+        Parsed<Prefix> gateway = TypedAddresses.address(pool.getGateway());
+        Prefix subnet = namedSubnet(pool.getCidr(), range);
         return Addresses.of(PoolRange.of(
                 range,
                 subnet != null ? subnet : PoolRange.defaultSubnet(range, gateway.isOk() ? gateway.get() : null)));
@@ -58,8 +58,8 @@ final class PoolAddressParser {
         Set<String> fields = change.fields();
         boolean hasCidr = fields.contains("cidr");
         boolean hasRange = fields.contains("range");
-        String cidr = hasCidr ? change.body().cidr() : "";
-        AddressRange wanted = range(cidr, hasRange ? change.body().options().range() : "", current.unitLength());
+        String cidr = hasCidr ? change.body().getCidr() : "";
+        AddressRange wanted = range(cidr, hasRange ? change.body().getRange() : "", current.unitLength());
         if (wanted != null) {
             return resized(current, wanted, cidr);
         }

@@ -1,11 +1,13 @@
 package io.nexus.server.service.pool;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.nexus.cluster.error.Problem;
 import io.nexus.server.service.RequestValidator;
-import io.nexus.server.service.Requests;
 import io.nexus.statemachine.model.AddressRange;
+import io.nexus.statemachine.model.AllocPolicy;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.FieldProblem;
+import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.PoolExtent;
 import io.nexus.statemachine.model.PoolOptions;
@@ -18,10 +20,8 @@ import io.nexus.statemachine.model.RadiusAttribute;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.Thresholds;
 import io.nexus.statemachine.model.TypedAddresses;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Validates the definition of a pool and converts it to a {@link PoolSpec}. Errors are reported as in
@@ -35,38 +35,38 @@ public final class PoolRequestValidator {
 
     private PoolRequestValidator() {}
 
-    public static PoolSpec spec(Requests.NewPool pool) {
-        RequestValidator.throwIfInvalid("id", Ids.poolProblem(pool.id()));
+    public static PoolSpec spec(io.nexus.api.v1.PoolSpec pool) {
+        RequestValidator.throwIfInvalid("id", Ids.poolProblem(pool.getId()));
         return spec(pool, PoolAddressParser.ofNewPool(pool));
     }
 
     /** Builds the pool with the given addresses in place of those that the request names. */
-    static PoolSpec spec(Requests.NewPool pool, PoolAddressParser.Addresses addresses) {
+    static PoolSpec spec(io.nexus.api.v1.PoolSpec pool, PoolAddressParser.Addresses addresses) {
         Prefix cidr = addresses.cidr();
-        int unitLength = unitLength(pool.prefixLength(), cidr);
+        int unitLength = unitLength(pool.getPrefixLength(), cidr);
         PoolSpec spec = new PoolSpec(
-                        pool.id(),
-                        RequestValidator.space(pool.space()),
+                        pool.getId(),
+                        RequestValidator.space(pool.getSpace()),
                         cidr,
                         addresses.range() == null ? unitLength : PoolRange.unitLength(cidr.family(), unitLength),
-                        pool.gateway().isEmpty()
+                        pool.getGateway().isEmpty()
                                 ? null
-                                : RequestValidator.value("gateway", TypedAddresses.address(pool.gateway())),
-                        pool.exclusions().stream()
+                                : RequestValidator.value("gateway", TypedAddresses.address(pool.getGateway())),
+                        pool.getExclusionsList().stream()
                                 .map(text -> RequestValidator.value("exclusions", TypedAddresses.range(text)))
                                 .toList(),
-                        pool.dns().stream()
+                        pool.getDnsList().stream()
                                 .map(text -> RequestValidator.value("dns", TypedAddresses.address(text)))
                                 .toList(),
-                        pool.defaultTtlSeconds(),
-                        pool.metadata(),
-                        terms(pool.terms()),
+                        pool.getDefaultTtlSeconds(),
+                        pool.getMetadataMap(),
+                        terms(pool),
                         cidr,
                         0,
                         PoolExtent.of(cidr),
                         PoolOptions.DEFAULT)
-                .withReplicas(replicas(pool.replicas()))
-                .withOptions(options(pool.options()));
+                .withReplicas(replicas(Integer.toUnsignedLong(pool.getReplicas())))
+                .withOptions(options(pool));
         PoolSpec withAddresses = addresses.applyTo(spec);
         check(withAddresses.asAsked());
         if (withAddresses.extent().shrinksTo() != null) {
@@ -94,22 +94,22 @@ public final class PoolRequestValidator {
         return withAddresses;
     }
 
-    private static PoolOptions options(Requests.PoolOptions requested) {
-        String attribute = requested.radiusAttribute();
+    private static PoolOptions options(io.nexus.api.v1.PoolSpec requested) {
+        String attribute = requested.getRadiusAttribute();
         return new PoolOptions(
                         attribute.isEmpty()
                                 ? null
                                 : RequestValidator.value("radius_attribute", RadiusAttribute.parse(attribute)),
-                        requested.allAddresses())
-                .withBlockLength(requested.blockLength())
-                .withOnRequest(requested.onRequest().stream()
+                        requested.getAllAddresses())
+                .withBlockLength(requested.getBlockLength())
+                .withOnRequest(requested.getOnRequestList().stream()
                         .map(text -> RequestValidator.value("on_request", TypedAddresses.range(text)))
                         .toList())
                 .withSharedRange(
-                        requested.sharedRange().isEmpty()
+                        requested.getSharedRange().isEmpty()
                                 ? null
                                 : RequestValidator.value(
-                                        "shared_range", TypedAddresses.range(requested.sharedRange())));
+                                        "shared_range", TypedAddresses.range(requested.getSharedRange())));
     }
 
     /** Throws one exception that lists all problems of the pool. */
@@ -132,49 +132,71 @@ public final class PoolRequestValidator {
         return (int) requested;
     }
 
-    private static PoolTerms terms(Requests.Terms requested) {
+    private static PoolTerms terms(io.nexus.api.v1.PoolSpec requested) {
         PoolTerms defaults = PoolTerms.DEFAULT;
-        if (requested.subscriberLimit() < 0) {
+        if (requested.getSubscriberLimit() < 0) {
             throw RequestValidator.invalid(
-                    "subscriber_limit", "The value must not be negative, but is %d.", requested.subscriberLimit());
+                    "subscriber_limit", "The value must not be negative, but is %d.", requested.getSubscriberLimit());
         }
         return new PoolTerms(
-                requested.policy() != null ? requested.policy() : defaults.policy(),
-                requested.holdPolicy() != null ? requested.holdPolicy() : defaults.holdPolicy(),
-                seconds("hold_seconds", requested.holdSeconds(), 0, defaults.holdSeconds()),
-                seconds("quarantine_seconds", requested.quarantineSeconds(), 0, defaults.quarantineSeconds()),
-                seconds("decline_seconds", requested.declineSeconds(), 0, defaults.declineSeconds()),
-                seconds("offer_seconds", requested.offerSeconds(), 1, defaults.offerSeconds()),
-                requested.subscriberLimit(),
-                seconds("history_seconds", requested.historySeconds(), 0, defaults.historySeconds()),
-                requested.draining(),
+                policy(requested.getPolicy()),
+                holdPolicy(requested.getHoldPolicy()),
+                seconds(requested, "hold_seconds", 0, defaults.holdSeconds()),
+                seconds(requested, "quarantine_seconds", 0, defaults.quarantineSeconds()),
+                seconds(requested, "decline_seconds", 0, defaults.declineSeconds()),
+                seconds(requested, "offer_seconds", 1, defaults.offerSeconds()),
+                requested.getSubscriberLimit(),
+                seconds(requested, "history_seconds", 0, defaults.historySeconds()),
+                requested.getDraining(),
                 thresholds(requested));
     }
 
-    private static Thresholds thresholds(Requests.Terms requested) {
-        List<Integer> percents = new ArrayList<>();
-        for (long percent : requested.thresholds()) {
+    private static Thresholds thresholds(io.nexus.api.v1.PoolSpec requested) {
+        for (int percent : requested.getThresholdsList()) {
             if (percent < 1 || percent > 100) {
-                throw RequestValidator.invalid("thresholds", "%d is not between 1 and 100.", percent);
+                throw RequestValidator.invalid(
+                        "thresholds", "%d is not between 1 and 100.", Integer.toUnsignedLong(percent));
             }
-            percents.add((int) percent);
         }
-        List<Integer> ascending = percents.stream().sorted().distinct().toList();
-        Long hysteresis = requested.thresholdHysteresis();
-        if (hysteresis != null && (hysteresis < 0 || hysteresis > 50)) {
+        List<Integer> ascending =
+                requested.getThresholdsList().stream().sorted().distinct().toList();
+        long hysteresis = Integer.toUnsignedLong(requested.getThresholdHysteresis());
+        if (hysteresis > 50) {
             throw RequestValidator.invalid("threshold_hysteresis", "%d is not between 0 and 50.", hysteresis);
         }
         int lowest = ascending.isEmpty() ? 100 : ascending.get(0);
         int defaultHysteresis = Math.min(Thresholds.HYSTERESIS_DEFAULT, lowest - 1);
-        return new Thresholds(ascending, hysteresis == null ? defaultHysteresis : hysteresis.intValue());
+        return new Thresholds(ascending, requested.hasThresholdHysteresis() ? (int) hysteresis : defaultHysteresis);
     }
 
-    private static long seconds(String field, @Nullable Long requested, long min, long defaultSeconds) {
-        if (requested != null && (requested < min || requested > PoolRules.TTL_SECONDS_MAX)) {
+    private static long seconds(io.nexus.api.v1.PoolSpec requested, String name, long min, long defaultSeconds) {
+        FieldDescriptor field = requested.getDescriptorForType().findFieldByName(name);
+        long seconds = requested.hasField(field) ? (long) requested.getField(field) : defaultSeconds;
+        if (seconds < min || seconds > PoolRules.TTL_SECONDS_MAX) {
             throw RequestValidator.invalid(
-                    field, "%d is not between %d and %d (ten years).", requested, min, PoolRules.TTL_SECONDS_MAX);
+                    name, "%d is not between %d and %d (ten years).", seconds, min, PoolRules.TTL_SECONDS_MAX);
         }
-        return requested == null ? defaultSeconds : requested;
+        return seconds;
+    }
+
+    private static AllocPolicy policy(io.nexus.api.v1.AllocPolicy policy) {
+        return switch (policy) {
+            case ALLOC_POLICY_UNSPECIFIED -> PoolTerms.DEFAULT.policy();
+            case UNRECOGNIZED ->
+                throw Problem.field("policy", "This version of Nexus does not know the allocation policy.")
+                        .exception();
+            default -> AllocPolicy.ofCode(policy.getNumber());
+        };
+    }
+
+    private static HoldPolicy holdPolicy(io.nexus.api.v1.HoldPolicy policy) {
+        return switch (policy) {
+            case HOLD_POLICY_UNSPECIFIED -> PoolTerms.DEFAULT.holdPolicy();
+            case UNRECOGNIZED ->
+                throw Problem.field("hold_policy", "This version of Nexus does not know the hold policy.")
+                        .exception();
+            default -> HoldPolicy.ofCode(policy.getNumber());
+        };
     }
 
     /** An IPv4 pool always allocates single addresses, but accepts any prefix length that fits its CIDR. */

@@ -187,7 +187,7 @@ public final class PoolService {
      * @param node the name or id of the node for a single-replica pool; empty lets the cluster choose
      */
     public CompletableFuture<CreatedPool> create(
-            Requests.NewPool request, String node, Idempotency idempotency, CallContext context) {
+            io.nexus.api.v1.PoolSpec request, String node, Idempotency idempotency, CallContext context) {
         return guard.run(context, () -> {
             PoolSpec spec = PoolRequestValidator.spec(singleReplicaPools.normalizeReplicas(request));
             if (!context.scope().allowsPool(spec.id(), spec.space())) {
@@ -240,7 +240,7 @@ public final class PoolService {
     public CompletableFuture<ChangedPool> update(
             Requests.PoolChange change, Idempotency idempotency, CallContext context) {
         return guard.run(context, () -> {
-            String id = RequestValidator.pool("id", change.body().id());
+            String id = RequestValidator.pool("id", change.body().getId());
             context.scope().requireTarget(id);
             CatalogueCalls.Call call = catalogue.call(
                     "update pool", id, idempotency, context, change.body(), new TreeSet<>(change.fields()));

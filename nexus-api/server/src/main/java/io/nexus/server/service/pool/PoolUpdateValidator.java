@@ -1,18 +1,14 @@
 package io.nexus.server.service.pool;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.nexus.cluster.error.Problem;
 import io.nexus.server.service.Requests;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.PoolSpec;
-import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
-import io.nexus.statemachine.model.RadiusAttribute;
-import java.util.Collection;
 import java.util.Collections;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Merges an update into the current definition of a pool and validates the result. An invalid value throws a
@@ -94,87 +90,25 @@ final class PoolUpdateValidator {
                         .exception();
             }
         }
-        return PoolRequestValidator.spec(
-                merged(current, change.body(), change.fields()), PoolAddressParser.ofChangedPool(current, change));
+        return PoolRequestValidator.spec(merged(current, change), PoolAddressParser.ofChangedPool(current, change));
     }
 
-    /** Leaves the addresses out: {@link PoolAddressParser} merges those. */
-    private static Requests.NewPool merged(PoolSpec current, Requests.NewPool wanted, Set<String> fields) {
-        Prefix gateway = current.gateway();
-        return new Requests.NewPool(
-                current.id(),
-                "",
-                current.unitLength(),
-                fields.contains("gateway") ? wanted.gateway() : gateway == null ? "" : gateway.address(),
-                fields.contains("exclusions")
-                        ? wanted.exclusions()
-                        : current.exclusions().stream()
-                                .map(AddressRange::toString)
-                                .toList(),
-                fields.contains("dns")
-                        ? wanted.dns()
-                        : current.dns().stream().map(Prefix::address).toList(),
-                current.space(),
-                fields.contains("default_ttl_seconds") ? wanted.defaultTtlSeconds() : current.defaultTtlSeconds(),
-                fields.contains("metadata") ? wanted.metadata() : current.metadata(),
-                terms(current.terms(), wanted.terms(), fields),
-                current.replicas(),
-                options(current, wanted.options(), fields));
-    }
-
-    private static Requests.PoolOptions options(PoolSpec current, Requests.PoolOptions wanted, Set<String> fields) {
-        RadiusAttribute attribute = current.radiusAttribute();
-        String named = attribute == null ? "" : attribute.text();
-        return new Requests.PoolOptions(
-                "",
-                fields.contains("all_addresses")
-                        ? wanted.allAddresses()
-                        : current.options().allAddresses(),
-                fields.contains("radius_attribute") ? wanted.radiusAttribute() : named,
-                fields.contains("block_length")
-                        ? wanted.blockLength()
-                        : current.options().blockLength(),
-                fields.contains("shared_range")
-                        ? wanted.sharedRange()
-                        : Objects.toString(current.options().sharedRange(), ""),
-                fields.contains("on_request")
-                        ? wanted.onRequest()
-                        : current.options().onRequest().stream()
-                                .map(AddressRange::toString)
-                                .toList());
-    }
-
-    private static Requests.Terms terms(PoolTerms current, Requests.Terms wanted, Collection<String> fields) {
-        return new Requests.Terms(
-                fields.contains("policy") ? wanted.policy() : current.policy(),
-                fields.contains("hold_policy") ? wanted.holdPolicy() : current.holdPolicy(),
-                either(fields.contains("hold_seconds"), wanted.holdSeconds(), current.holdSeconds()),
-                either(fields.contains("quarantine_seconds"), wanted.quarantineSeconds(), current.quarantineSeconds()),
-                either(fields.contains("decline_seconds"), wanted.declineSeconds(), current.declineSeconds()),
-                either(fields.contains("offer_seconds"), wanted.offerSeconds(), current.offerSeconds()),
-                fields.contains("subscriber_limit") ? wanted.subscriberLimit() : current.subscriberLimit(),
-                either(fields.contains("history_seconds"), wanted.historySeconds(), current.historySeconds()),
-                fields.contains("draining") ? wanted.draining() : current.draining(),
-                fields.contains("thresholds")
-                        ? wanted.thresholds()
-                        : current.thresholds().percents().stream()
-                                .map(Long::valueOf)
-                                .toList(),
-                either(
-                        fields.contains("threshold_hysteresis"),
-                        wanted.thresholdHysteresis(),
-                        hysteresis(current, wanted, fields)));
-    }
-
-    /** Returns the current hysteresis, reduced if necessary to stay below the lowest new threshold. */
-    private static long hysteresis(PoolTerms current, Requests.Terms wanted, Collection<String> fields) {
-        long existing = current.thresholds().hysteresis();
-        return fields.contains("thresholds") && !wanted.thresholds().isEmpty()
-                ? Math.max(0, Math.min(existing, Collections.min(wanted.thresholds()) - 1))
-                : existing;
-    }
-
-    private static @Nullable Long either(boolean isUpdated, @Nullable Long wanted, long current) {
-        return isUpdated ? wanted : Long.valueOf(current);
+    /** The addresses in the result are not used, because {@link PoolAddressParser} merges those. */
+    private static io.nexus.api.v1.PoolSpec merged(PoolSpec current, Requests.PoolChange change) {
+        var wanted = change.body();
+        var merged = PoolSpecMapper.message(current).toBuilder();
+        if (change.fields().contains("thresholds") && wanted.getThresholdsCount() > 0) {
+            // Unless the update sets the hysteresis too, it is reduced to stay below the lowest new threshold.
+            int lowest = Math.max(1, Collections.min(wanted.getThresholdsList()));
+            merged.setThresholdHysteresis(Math.min(merged.getThresholdHysteresis(), lowest - 1));
+        }
+        for (String name : change.fields()) {
+            FieldDescriptor field = wanted.getDescriptorForType().findFieldByName(name);
+            merged.clearField(field);
+            if (field.isRepeated() || wanted.hasField(field)) {
+                merged.setField(field, wanted.getField(field));
+            }
+        }
+        return merged.build();
     }
 }

@@ -4,7 +4,6 @@ import io.nexus.cluster.error.Problem;
 import io.nexus.cluster.membership.ClusterView;
 import io.nexus.cluster.membership.ClusterView.State;
 import io.nexus.cluster.membership.ring.ReplicationFactor;
-import io.nexus.server.service.Requests;
 import io.nexus.server.service.cluster.MembershipService;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.NodeEntry;
@@ -19,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 public record SingleReplicaPools(ClusterView cluster, ReplicationFactor replication) {
 
     /** Treats a replica count that equals the cluster's replication factor as the default. */
-    Requests.NewPool normalizeReplicas(Requests.NewPool request) {
-        return request.replicas() > 1 && request.replicas() == replication.get()
-                ? request.withDefaultReplicas()
+    io.nexus.api.v1.PoolSpec normalizeReplicas(io.nexus.api.v1.PoolSpec request) {
+        return request.getReplicas() > 1 && request.getReplicas() == replication.get()
+                ? request.toBuilder().clearReplicas().build()
                 : request;
     }
 

@@ -43,7 +43,7 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
         UnaryCalls.respond(
                 observer,
                 context -> pools.create(
-                        PoolMapper.request(request.getSpec()),
+                        request.getSpec(),
                         request.getNode(),
                         Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
                         context),

@@ -13,8 +13,8 @@ import io.nexus.api.v1.Threshold;
 import io.nexus.api.v1.WatchRequest;
 import io.nexus.api.v1.WatchResponse;
 import io.nexus.server.mapping.CatalogueMapper;
-import io.nexus.server.mapping.PoolMapper;
 import io.nexus.server.mapping.ProtoMapper;
+import io.nexus.server.service.pool.PoolSpecMapper;
 import io.nexus.server.watch.WatchChange;
 import io.nexus.server.watch.WatchEvent;
 import io.nexus.server.watch.Watched;
@@ -101,7 +101,7 @@ final class WatchMapper {
                             .setReporter(party(conflict.reporter())));
         } else if (value instanceof Watched.PoolConfig configured) {
             out.setPool(Pool.newBuilder()
-                    .setSpec(PoolMapper.spec(configured.pool().spec()))
+                    .setSpec(PoolSpecMapper.message(configured.pool().spec()))
                     .setInstance(configured.pool().instance())
                     .setSegment(configured.pool().segment()));
         } else if (value instanceof Watched.PoolThreshold threshold) {

@@ -3,13 +3,13 @@ package io.nexus.server.service.pool;
 import static io.nexus.server.service.allocation.AllocationServiceTest.problemOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.api.v1.PoolSpec;
 import io.nexus.cluster.error.Problem;
 import io.nexus.crdt.Position;
 import io.nexus.server.local.LocalCluster;
 import io.nexus.server.service.AllocationRequests;
 import io.nexus.server.service.Idempotency;
 import io.nexus.server.service.NewPools;
-import io.nexus.server.service.Requests;
 import io.nexus.server.service.pool.PoolService.CreatedPool;
 import io.nexus.server.service.pool.PoolService.PoolView;
 import io.nexus.statemachine.command.CatalogueCommand.BeginRemoval;
@@ -102,20 +102,8 @@ final class PoolServiceTest {
                 .contains("exists with different settings: replicas");
     }
 
-    private static Requests.NewPool withReplicas(String id, long replicas) {
-        return new Requests.NewPool(
-                id,
-                "10.0.0.0/24",
-                0,
-                "",
-                List.of(),
-                List.of(),
-                "",
-                0,
-                Map.of(),
-                Requests.Terms.DEFAULT,
-                replicas,
-                Requests.PoolOptions.DEFAULT);
+    private static PoolSpec withReplicas(String id, int replicas) {
+        return pool(id, "10.0.0.0/24").toBuilder().setReplicas(replicas).build();
     }
 
     @Test
@@ -350,22 +338,21 @@ final class PoolServiceTest {
                 .containsExactly("p");
     }
 
-    private CompletableFuture<CreatedPool> create(Requests.NewPool pool) {
+    private CompletableFuture<CreatedPool> create(PoolSpec pool) {
         return cluster.pools.create(pool, "", Idempotency.NONE, LocalCluster.deadline());
     }
 
-    private void assertField(String field, Requests.NewPool pool) {
+    private void assertField(String field, PoolSpec pool) {
         Problem problem = problemOf(create(pool));
         assertThat(problem.reason()).as(problem.message()).isEqualTo(Reason.INVALID_FIELD);
         assertThat(problem.field()).as(problem.message()).isEqualTo(field);
     }
 
-    private static Requests.NewPool pool(String id, String cidr) {
+    private static PoolSpec pool(String id, String cidr) {
         return NewPools.of(id, cidr, 0, "", List.of(), List.of(), "", 0, Map.of());
     }
 
-    private static Requests.NewPool body(
-            String gateway, List<String> exclusions, List<String> dns, String space, long ttl) {
+    private static PoolSpec body(String gateway, List<String> exclusions, List<String> dns, String space, long ttl) {
         return NewPools.of("p", "10.0.0.0/24", 0, gateway, exclusions, dns, space, ttl, Map.of());
     }
 }

@@ -3,6 +3,7 @@ package io.nexus.server.service.query;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.v1.AllocateRequest;
+import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.crdt.BaseSeed;
 import io.nexus.server.local.LocalCluster;
@@ -63,7 +64,7 @@ class PagingProperties {
             this.cluster = cluster;
             this.random = random;
             for (int pool = 0; pool < 5; pool++) {
-                Requests.NewPool spec =
+                PoolSpec spec =
                         NewPools.of("p" + pool, "10." + pool + ".0.0/26", 0, "", List.of(), List.of(), "", 0, Map.of());
                 cluster.pools
                         .create(spec, "", Idempotency.NONE, LocalCluster.deadline())

@@ -10,6 +10,7 @@ import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.MapCell;
+import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.UsageSample;
 import io.nexus.server.local.LocalCluster;
 import io.nexus.server.service.Idempotency;
@@ -43,7 +44,7 @@ final class UsageClusterTest {
     }
 
     private PoolEntry createPool() {
-        Requests.NewPool pool = NewPools.of("p", "10.0.0.0/16", 0, "", List.of(), List.of(), "", 0, Map.of());
+        PoolSpec pool = NewPools.of("p", "10.0.0.0/16", 0, "", List.of(), List.of(), "", 0, Map.of());
         return cluster.pools
                 .create(pool, "", Idempotency.NONE, LocalCluster.deadline())
                 .join()

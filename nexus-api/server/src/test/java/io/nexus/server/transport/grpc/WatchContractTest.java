@@ -14,11 +14,9 @@ import io.nexus.api.v1.WatchResponse;
 import io.nexus.api.v1.WatchServiceGrpc;
 import io.nexus.server.local.LocalCluster;
 import io.nexus.server.service.Idempotency;
-import io.nexus.server.service.Requests;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -96,22 +94,15 @@ final class WatchContractTest extends GrpcFixture {
 
     @Test
     void threshold_thatIsCrossed_isToldOnceUpAndOnceDown() throws InterruptedException {
-        Requests.Terms terms = new Requests.Terms(null, null, 0L, null, null, null, 0, null, false, List.of(60L), 10L);
         cluster.pools
                 .create(
-                        new Requests.NewPool(
-                                "small",
-                                "10.0.0.0/29",
-                                0,
-                                "",
-                                List.of(),
-                                List.of(),
-                                "",
-                                0,
-                                Map.of(),
-                                terms,
-                                0,
-                                Requests.PoolOptions.DEFAULT),
+                        PoolSpec.newBuilder()
+                                .setId("small")
+                                .setCidr("10.0.0.0/29")
+                                .setHoldSeconds(0)
+                                .addThresholds(60)
+                                .setThresholdHysteresis(10)
+                                .build(),
                         "",
                         Idempotency.NONE,
                         LocalCluster.deadline())

@@ -257,15 +257,15 @@ public final class JsonFields {
         return isAbsent(lookUp(field)) ? null : integer(field);
     }
 
-    /** Returns an array of integers, or an empty list if it is missing. */
-    public List<Long> integerList(String field) {
+    /** Returns an array of integers in the inclusive range, or an empty list if it is missing. */
+    public List<Integer> integerList(String field, int min, int max) {
         JsonNode node = lookUp(field);
-        List<Long> values = new ArrayList<>();
+        List<Integer> values = new ArrayList<>();
         if (!isAbsent(node)) {
             require(node.isArray(), field, "an array of whole numbers", node);
             for (JsonNode element : node) {
                 require(element.isIntegralNumber() && element.canConvertToLong(), field, "whole numbers", element);
-                values.add(element.longValue());
+                values.add((int) inRange(field, element.longValue(), min, max));
             }
         }
         return values;
@@ -273,7 +273,10 @@ public final class JsonFields {
 
     /** Like {@link #integer(String)}, but rejects a value outside the inclusive range. */
     public long integer(String field, long min, long max) {
-        long value = integer(field);
+        return inRange(field, integer(field), min, max);
+    }
+
+    private static long inRange(String field, long value, long min, long max) {
         if (value < min || value > max) {
             throw invalid(field, "%d is not between %d and %d", value, min, max);
         }

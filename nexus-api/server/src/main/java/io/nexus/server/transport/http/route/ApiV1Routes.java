@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.ConfirmRequest;
+import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.cluster.error.Problem;
 import io.nexus.cluster.error.Problems;
@@ -106,7 +107,7 @@ public final class ApiV1Routes {
 
     private void createPool(Exchange exchange) {
         JsonFields body = exchange.body();
-        Requests.NewPool request = RequestParser.pool(body.text("id"), body);
+        PoolSpec request = RequestParser.pool(body.text("id"), body);
         String node = body.text("node");
         Idempotency idempotency = exchange.idempotency(body);
         body.rejectUnknownFields(ApiV1Json.READ_ONLY_POOL_FIELDS);

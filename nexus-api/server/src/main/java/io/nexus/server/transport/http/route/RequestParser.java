@@ -4,6 +4,7 @@ import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.ConfirmRequest;
 import io.nexus.api.v1.ExplainRequest;
+import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.cluster.error.Problem;
 import io.nexus.server.service.Requests;
@@ -13,6 +14,7 @@ import io.nexus.statemachine.model.HoldPolicy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -138,26 +140,40 @@ final class RequestParser {
                 .build();
     }
 
-    static Requests.NewPool pool(String id, JsonFields body) {
-        return new Requests.NewPool(
-                id,
-                body.text("cidr"),
-                (int) body.integer("prefix", 0, 128),
-                body.text("gateway"),
-                body.textList("exclusions"),
-                body.textList("dns"),
-                body.text("space"),
-                body.integer("ttl"),
-                body.textMap("metadata"),
-                leasePolicy(body),
-                body.integer("replicas"),
-                new Requests.PoolOptions(
-                        body.text("range"),
-                        body.flag("all_addresses"),
-                        body.text("radius_attribute"),
-                        (int) body.integer("block_length", 0, 128),
-                        body.text("shared_range"),
-                        body.textList("on_request")));
+    static PoolSpec pool(String id, JsonFields body) {
+        AllocPolicy policy = enumValue("policy", body.text("policy"), AllocPolicy.class);
+        HoldPolicy holdPolicy = enumValue("hold_policy", body.text("hold_policy"), HoldPolicy.class);
+        PoolSpec.Builder pool = PoolSpec.newBuilder()
+                .setId(id)
+                .setCidr(body.text("cidr"))
+                .setPrefixLength((int) body.integer("prefix", 0, 128))
+                .setGateway(body.text("gateway"))
+                .addAllExclusions(body.textList("exclusions"))
+                .addAllDns(body.textList("dns"))
+                .setSpace(body.text("space"))
+                .setDefaultTtlSeconds(body.integer("ttl"))
+                .putAllMetadata(body.textMap("metadata"))
+                .setPolicyValue(policy == null ? 0 : policy.code())
+                .setHoldPolicyValue(holdPolicy == null ? 0 : holdPolicy.code())
+                .setSubscriberLimit((int) body.integer("subscriber_limit", 0, Integer.MAX_VALUE))
+                .setDraining(body.flag("draining"))
+                .addAllThresholds(body.integerList("thresholds", 1, 100))
+                .setReplicas((int) body.integer("replicas", 0, Integer.MAX_VALUE))
+                .setRange(body.text("range"))
+                .setAllAddresses(body.flag("all_addresses"))
+                .setRadiusAttribute(body.text("radius_attribute"))
+                .setBlockLength((int) body.integer("block_length", 0, 128))
+                .setSharedRange(body.text("shared_range"))
+                .addAllOnRequest(body.textList("on_request"));
+        Optional.ofNullable(body.integerOrNull("hold_seconds")).ifPresent(pool::setHoldSeconds);
+        Optional.ofNullable(body.integerOrNull("quarantine_seconds")).ifPresent(pool::setQuarantineSeconds);
+        Optional.ofNullable(body.integerOrNull("decline_seconds")).ifPresent(pool::setDeclineSeconds);
+        Optional.ofNullable(body.integerOrNull("offer_seconds")).ifPresent(pool::setOfferSeconds);
+        Optional.ofNullable(body.integerOrNull("history_seconds")).ifPresent(pool::setHistorySeconds);
+        if (body.integerOrNull("threshold_hysteresis") != null) {
+            pool.setThresholdHysteresis((int) body.integer("threshold_hysteresis", 0, 50));
+        }
+        return pool.build();
     }
 
     static Requests.PoolChange poolUpdate(String id, JsonFields body) {
@@ -184,21 +200,6 @@ final class RequestParser {
                 body.text("duid"),
                 iaid(body),
                 body.text("static_origin"));
-    }
-
-    static Requests.Terms leasePolicy(JsonFields body) {
-        return new Requests.Terms(
-                enumValue("policy", body.text("policy"), AllocPolicy.class),
-                enumValue("hold_policy", body.text("hold_policy"), HoldPolicy.class),
-                body.integerOrNull("hold_seconds"),
-                body.integerOrNull("quarantine_seconds"),
-                body.integerOrNull("decline_seconds"),
-                body.integerOrNull("offer_seconds"),
-                (int) body.integer("subscriber_limit", 0, Integer.MAX_VALUE),
-                body.integerOrNull("history_seconds"),
-                body.flag("draining"),
-                body.integerList("thresholds"),
-                body.integerOrNull("threshold_hysteresis"));
     }
 
     private static <E extends Enum<E>> @Nullable E enumValue(String field, String text, Class<E> type) {

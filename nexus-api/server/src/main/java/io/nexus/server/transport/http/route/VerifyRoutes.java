@@ -6,7 +6,6 @@ import io.nexus.cluster.error.Problem;
 import io.nexus.server.admin.verify.Verifications;
 import io.nexus.server.admin.verify.Verifications.Progress;
 import io.nexus.server.mapping.ProtoJson;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,10 +27,7 @@ public final class VerifyRoutes {
     }
 
     private void start(Exchange exchange) {
-        List<Integer> segments = exchange.optionalBody().integerList("segments").stream()
-                .map(segment -> (int) Math.max(-1, Math.min(segment, Integer.MAX_VALUE)))
-                .toList();
-        verifications.start(segments);
+        verifications.start(exchange.optionalBody().integerList("segments", 0, Integer.MAX_VALUE));
         exchange.header("Location", PATH);
         exchange.json(202, json(verifications.last()));
     }
