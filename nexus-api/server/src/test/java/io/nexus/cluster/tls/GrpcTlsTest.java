@@ -24,13 +24,20 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.Principal;
+import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSocket;
+import javax.net.ssl.X509ExtendedKeyManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +51,7 @@ final class GrpcTlsTest {
 
     private final Meters meters = new Meters();
     private final BlockingQueue<Attributes> accepted = new LinkedBlockingQueue<>();
+    private final Queue<Runnable> betweenChainAndKey = new ConcurrentLinkedQueue<>();
     private TlsFixture files;
     private NodeTls tls;
     private Server server;
@@ -67,7 +75,7 @@ final class GrpcTlsTest {
         GrpcTls.apply(
                 builder,
                 NodeTls.PROTOCOLS,
-                tls.apiKeyManager(),
+                new PausingKeyManager(tls.apiKeyManager()),
                 tls.clientTrustManager(),
                 ClientAuth.OPTIONAL,
                 mode == ClientMode.OPTIONAL,
@@ -117,6 +125,18 @@ final class GrpcTlsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+    void aRotationDuringAHandshakeDoesNotMixTwoCertificates(String protocol) throws Exception {
+        start(ClientMode.REQUIRE);
+        X509Certificate first = connect(files.client(null), protocol).server();
+        CertifiedKey renewed = files.renew();
+        betweenChainAndKey.add(tls::reload);
+
+        assertThat(connect(files.client(null), protocol).server()).isEqualTo(first);
+        assertThat(connect(files.client(null), protocol).server()).isEqualTo(renewed.certificate());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
     void aReturningClientKeepsItsCertificateUntilThatIsRevoked(String protocol) throws Exception {
         start(ClientMode.REQUIRE);
         CertifiedKey alice = files.ca.issueClient("alice", LIFETIME);
@@ -160,5 +180,51 @@ final class GrpcTlsTest {
     private long failures() {
         return meters.counter(MetricNames.TLS_HANDSHAKE_FAILURES, "port", "grpc")
                 .getCount();
+    }
+
+    /** Lets a test act after a handshake has taken the certificate chain, and before it takes the private key. */
+    private final class PausingKeyManager extends X509ExtendedKeyManager {
+        private final X509ExtendedKeyManager keys;
+
+        PausingKeyManager(X509ExtendedKeyManager keys) {
+            this.keys = keys;
+        }
+
+        @Override
+        public X509Certificate[] getCertificateChain(String alias) {
+            X509Certificate[] chain = keys.getCertificateChain(alias);
+            Optional.ofNullable(betweenChainAndKey.poll()).ifPresent(Runnable::run);
+            return chain;
+        }
+
+        @Override
+        public PrivateKey getPrivateKey(String alias) {
+            return keys.getPrivateKey(alias);
+        }
+
+        @Override
+        public String chooseEngineServerAlias(String keyType, Principal[] issuers, SSLEngine engine) {
+            return keys.chooseEngineServerAlias(keyType, issuers, engine);
+        }
+
+        @Override
+        public String chooseServerAlias(String keyType, Principal[] issuers, Socket socket) {
+            return keys.chooseServerAlias(keyType, issuers, socket);
+        }
+
+        @Override
+        public String[] getServerAliases(String keyType, Principal[] issuers) {
+            return keys.getServerAliases(keyType, issuers);
+        }
+
+        @Override
+        public String chooseClientAlias(String[] keyTypes, Principal[] issuers, Socket socket) {
+            return keys.chooseClientAlias(keyTypes, issuers, socket);
+        }
+
+        @Override
+        public String[] getClientAliases(String keyType, Principal[] issuers) {
+            return keys.getClientAliases(keyType, issuers);
+        }
     }
 }
