@@ -1,5 +1,6 @@
 package io.nexus.cluster.tls;
 
+import io.grpc.util.AdvancedTlsX509KeyManager;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.Signature;
@@ -24,6 +25,11 @@ record KeyAndChain(PrivateKey key, List<X509Certificate> chain) {
 
     X509Certificate certificate() {
         return chain.get(0);
+    }
+
+    /** Lets new handshakes present this certificate. The key manager keeps the previous one for the handshakes in progress. */
+    void installIn(AdvancedTlsX509KeyManager keys) {
+        keys.updateIdentityCredentials(chain.toArray(X509Certificate[]::new), key);
     }
 
     private boolean keyMatchesCertificate(TlsSettings.KeyFiles files) {

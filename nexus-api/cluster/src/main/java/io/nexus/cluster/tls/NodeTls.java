@@ -1,5 +1,6 @@
 package io.nexus.cluster.tls;
 
+import io.grpc.util.AdvancedTlsX509KeyManager;
 import io.nexus.cluster.common.Warning;
 import io.nexus.cluster.common.Warning.Kind;
 import io.nexus.cluster.common.concurrent.Threads;
@@ -46,8 +47,8 @@ public final class NodeTls implements AutoCloseable {
 
     private final TlsSettings settings;
     private final InstantSource clock;
-    private final ReloadingKeyManager peerKeys;
-    private final ReloadingKeyManager apiKeys;
+    private final AdvancedTlsX509KeyManager peerKeys = new AdvancedTlsX509KeyManager();
+    private final AdvancedTlsX509KeyManager apiKeys = new AdvancedTlsX509KeyManager();
     private final ExpiringClientCertificates expiringClients = new ExpiringClientCertificates();
     private final ScheduledExecutorService poller =
             Threads.daemons("tls-reload").scheduler();
@@ -65,8 +66,8 @@ public final class NodeTls implements AutoCloseable {
         this.loadedContent = readContent(settings);
         this.polledContent = loadedContent;
         this.material = TlsMaterial.load(settings, clock, null);
-        this.peerKeys = new ReloadingKeyManager(material.node());
-        this.apiKeys = new ReloadingKeyManager(material.api());
+        material.node().installIn(peerKeys);
+        material.api().installIn(apiKeys);
     }
 
     /**
@@ -219,8 +220,8 @@ public final class NodeTls implements AutoCloseable {
             return;
         }
         material = next;
-        peerKeys.replace(next.node());
-        apiKeys.replace(next.api());
+        next.node().installIn(peerKeys);
+        next.api().installIn(apiKeys);
         loadedContent = content;
         reloadFailure = null;
         X509Certificate certificate = next.node().certificate();

@@ -2,6 +2,7 @@ package io.nexus.cluster.tls;
 
 import static io.nexus.cluster.tls.TlsSettings.PeerMode.REQUIRE;
 
+import io.grpc.util.AdvancedTlsX509KeyManager;
 import io.nexus.cluster.tls.TlsSettings.ClientMode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -58,14 +59,14 @@ public final class TlsFixture {
 
     /** Returns a client with its own session cache. It presents no certificate if the argument is null. */
     public SSLContext client(CertifiedKey identity) throws GeneralSecurityException {
-        KeyManager[] keys = identity == null
-                ? null
-                : new KeyManager[] {
-                    new ReloadingKeyManager(new KeyAndChain(identity.key(), List.of(identity.certificate())))
-                };
+        var keys = new AdvancedTlsX509KeyManager();
+        if (identity != null) {
+            new KeyAndChain(identity.key(), List.of(identity.certificate())).installIn(keys);
+        }
         var verifier = new ChainVerifier(List.of(ca.certificate()), List.of(), true, InstantSource.system());
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(keys, new TrustManager[] {new ReloadingTrustManager(() -> verifier, false)}, null);
+        context.init(
+                new KeyManager[] {keys}, new TrustManager[] {new ReloadingTrustManager(() -> verifier, false)}, null);
         return context;
     }
 
