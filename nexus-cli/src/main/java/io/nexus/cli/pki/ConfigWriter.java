@@ -2,12 +2,13 @@ package io.nexus.cli.pki;
 
 import io.nexus.cluster.common.DurableFile;
 import io.nexus.server.config.ConfigKey;
+import io.nexus.server.config.ConfigText;
 import io.nexus.server.config.HostPort;
 import io.nexus.server.config.NodeConfig;
 import io.nexus.server.config.RadiusConfig;
+import io.nexus.statemachine.model.Parsed;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -84,10 +85,11 @@ final class ConfigWriter {
         DurableFile.replacePublic(home.resolve(FILE_NAME), text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Replaces the peer list in a node's file, and keeps all other text. Returns false if the operator has given the list another form. */
+    /** Replaces the peer list in a node's file, and keeps all other text. Returns false if the file is not valid text, or the list has another form. */
     static boolean replacePeers(Path home, List<String> peers) throws IOException {
         Path file = home.resolve(FILE_NAME);
-        Matcher list = PEERS.matcher(Files.readString(file));
+        Parsed<String> before = ConfigText.read(file);
+        Matcher list = PEERS.matcher(before.isOk() ? before.get() : "");
         if (!list.find()) {
             return false;
         }

@@ -5,10 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cluster.common.DurableFile;
+import io.nexus.server.config.ConfigText;
 import io.nexus.server.config.RadiusClientsFile;
 import io.nexus.server.config.RadiusConfig;
 import io.nexus.server.config.RadiusFileException;
 import io.nexus.server.radius.transport.codec.AttributeDictionary;
+import io.nexus.statemachine.model.Parsed;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -139,12 +141,16 @@ public final class RadiusFiles {
 
     /** Reads only the keys that name secret files, because other values may be valid only on a node's machine. */
     private static List<Path> secretFiles(Path clientsFile) throws IOException {
+        Parsed<String> text = ConfigText.read(clientsFile, RadiusClientsFile.BYTES_MAX);
+        if (!text.isOk()) {
+            throw new CommandException(ExitCode.USAGE, clientsFile + ": " + text.problem() + ".");
+        }
         List<Path> files = new ArrayList<>();
         try {
             LoadSettings settings = LoadSettings.builder()
                     .setMaxAliasesForCollections(Integer.MAX_VALUE)
                     .build();
-            if (new Load(settings).loadFromString(Files.readString(clientsFile)) instanceof List<?> entries) {
+            if (new Load(settings).loadFromString(text.get()) instanceof List<?> entries) {
                 for (Object entry : entries) {
                     for (String key : RadiusClientsFile.SECRET_KEYS) {
                         if (entry instanceof Map<?, ?> keys && keys.get(key) != null && !"".equals(keys.get(key))) {

@@ -3,9 +3,9 @@ package io.nexus.cli.profile;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cluster.common.ApiKeys;
+import io.nexus.server.config.ConfigText;
+import io.nexus.statemachine.model.Parsed;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -26,12 +26,12 @@ final class SecretFiles {
      */
     static String read(Path file, String description) {
         String problem;
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(BYTES_MAX + 1);
-            if (bytes.length <= BYTES_MAX) {
-                return new String(bytes, StandardCharsets.UTF_8);
+        try {
+            Parsed<String> text = ConfigText.read(file, BYTES_MAX);
+            if (text.isOk()) {
+                return text.get();
             }
-            problem = "it is larger than " + (BYTES_MAX >> 10) + " KiB";
+            problem = String.valueOf(text.problem());
         } catch (NoSuchFileException e) {
             problem = "no such file";
         } catch (AccessDeniedException e) {

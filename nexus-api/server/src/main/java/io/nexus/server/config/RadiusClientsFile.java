@@ -34,7 +34,7 @@ public final class RadiusClientsFile {
     public static final List<String> SECRET_KEYS =
             List.of("secret_file", "secrets_file", "upstream_secret_file", "disconnect_secret_file");
 
-    private static final int BYTES_MAX = 1 << 20;
+    public static final int BYTES_MAX = 1 << 20;
     private static final int ENTRIES_MAX = 1_024;
     private static final int NETWORKS_MAX = 1_024;
     private static final int UPSTREAMS_MAX = 8;

@@ -39,7 +39,7 @@ final class SecretFile {
             }
             Parsed<String> text = ConfigText.read(file, bytesMax);
             return text.isOk()
-                    ? parser.apply(text.get().replaceFirst("^\uFEFF", ""))
+                    ? parser.apply(text.get())
                     : Parsed.bad("the file is unusable: %s", String.valueOf(text.problem()));
         } catch (NoSuchFileException | InvalidPathException e) {
             return Parsed.bad(

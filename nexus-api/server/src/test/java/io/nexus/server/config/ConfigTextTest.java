@@ -28,7 +28,7 @@ class ConfigTextTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE"})
     void byteOrderMarkSelectsTheEncoding(String charset) throws IOException {
         String text = read((char) 0xfeff + YAML, charset).get();
         assertThat(new ConfigFile("f", text, errors).read().values()).containsExactly(Duration.ofSeconds(90));

@@ -29,7 +29,8 @@ final class ImportReadOptions {
     @Option(
             names = "--encoding",
             paramLabel = "NAME",
-            description = "Encoding of the file, such as windows-1250 or ISO-8859-2. Default: detected.")
+            description =
+                    "Encoding of a file without a byte order mark, such as windows-1252 or ISO-8859-2. Default: UTF-8.")
     @Nullable
     Charset encoding;
 

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -21,30 +22,25 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SourceFile implements Closeable {
     public static final int HEAD_CHARS = 1 << 16;
-    private static final int SIGNATURE_BYTES = 512;
+    private static final int SIGNATURE_BYTES = 16;
 
     private final @Nullable Path path;
-    private final TextDecoder decoder;
+    private final @Nullable Charset requestedEncoding;
+    private final StrictTextReader decoder;
     private final BufferedReader text;
     private final String head;
     private Reader scannedText;
     private @Nullable Function<String, AddressScanner.Listener> listeners;
 
-    private SourceFile(@Nullable Path path, InputStream raw, @Nullable Charset encoding) throws IOException {
+    private SourceFile(@Nullable Path path, InputStream raw, @Nullable Charset encoding, String name)
+            throws IOException {
         this.path = path;
-        InputStream bytes = new BufferedInputStream(new SequentialStream(raw));
-        if (FileSignature.isGzip(peek(bytes))) {
-            bytes = new BufferedInputStream(new GzipStream(bytes));
-        }
-        byte[] start = peek(bytes);
-        FileSignature.checkBytes(start);
-        this.decoder = new TextDecoder(bytes, FileSignature.encoding(start, encoding));
+        this.requestedEncoding = encoding;
+        InputStream bytes = decompressed(raw);
+        FileSignature.checkBytes(peek(bytes));
+        this.decoder = new StrictTextReader(bytes, encoding == null ? StandardCharsets.UTF_8 : encoding, name);
         this.text = new BufferedReader(decoder);
         this.scannedText = text;
-        text.mark(1);
-        if (text.read() != '\ufeff') {
-            text.reset();
-        }
         text.mark(HEAD_CHARS);
         char[] chars = new char[HEAD_CHARS];
         int length = 0;
@@ -63,9 +59,13 @@ public final class SourceFile implements Closeable {
     /**
      * Opens a file.
      *
-     * @param encoding the encoding of a file without a byte order mark, or null to detect it
+     * @param encoding the encoding of a file without a byte order mark, or null for UTF-8
      */
     public static SourceFile open(Path path, @Nullable Charset encoding) throws IOException {
+        return open(path, encoding, "");
+    }
+
+    private static SourceFile open(Path path, @Nullable Charset encoding, String name) throws IOException {
         if (Files.isDirectory(path)) {
             throw new InvalidFileException(path + " is a directory. Name a file in it.");
         }
@@ -78,7 +78,7 @@ public final class SourceFile implements Closeable {
             throw new InvalidFileException("The file " + path + " cannot be read: permission denied.");
         }
         try {
-            return new SourceFile(path, bytes, encoding);
+            return new SourceFile(path, bytes, encoding, name);
         } catch (IOException | RuntimeException e) {
             bytes.close();
             throw e;
@@ -91,7 +91,13 @@ public final class SourceFile implements Closeable {
      * @param encoding as in {@link #open(Path, Charset)}
      */
     public static SourceFile of(InputStream bytes, @Nullable Charset encoding) throws IOException {
-        return new SourceFile(null, bytes, encoding);
+        return new SourceFile(null, bytes, encoding, "");
+    }
+
+    /** Returns the content of a gzip stream, and any other stream unchanged. */
+    public static InputStream decompressed(InputStream raw) throws IOException {
+        InputStream bytes = new BufferedInputStream(new SequentialStream(raw));
+        return FileSignature.isGzip(peek(bytes)) ? new BufferedInputStream(new GzipStream(bytes)) : bytes;
     }
 
     /** Returns the file's path, or null for standard input. */
@@ -123,16 +129,16 @@ public final class SourceFile implements Closeable {
         scannedText = new ScanningReader(text, new AddressScanner(byFile.apply(name)));
     }
 
-    /** Opens a further file of the same import, such as an included or rotated file. */
+    /** Opens a further file of the same import, such as an included or rotated file. The requested encoding applies to it too. */
     public SourceFile openRelated(Path other) throws IOException {
-        SourceFile related = open(other);
+        String name = String.valueOf(other.getFileName());
+        SourceFile related = open(other, requestedEncoding, name);
         if (listeners != null) {
-            related.scan(listeners, String.valueOf(other.getFileName()));
+            related.scan(listeners, name);
         }
         return related;
     }
 
-    /** Returns the encoding. It is final only after the whole text was read, because any byte can rule out UTF-8. */
     public Charset encoding() {
         return decoder.encoding();
     }

@@ -1,6 +1,7 @@
 package io.nexus.cli.transfer.source;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,6 +13,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.StringWriter;
 import java.nio.charset.Charset;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Random;
@@ -19,6 +21,7 @@ import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class SourceFileTest {
@@ -76,45 +79,63 @@ final class SourceFileTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
-    void detectsUnicodeWithAndWithoutAByteOrderMark(String name) throws IOException {
+    void aByteOrderMarkSelectsTheEncodingAndOverridesTheOption(String name) throws IOException {
         Charset encoding = Charset.forName(name);
-        assertRead(TEXT.getBytes(encoding), TEXT, encoding);
-        assertRead(("\ufeff" + TEXT).getBytes(encoding), TEXT, encoding);
+        // The second half of this character is the one that marks invalid bytes.
+        String text = TEXT + Character.toString(0x1f400);
+        byte[] bytes = ("\ufeff" + text).getBytes(encoding);
+
+        assertRead(bytes, text, encoding);
+        assertThat(text(SourceFile.of(pipe(bytes), WINDOWS_1252))).isEqualTo(text);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"windows-1251, иван", "windows-1252, Café", "IBM850, Müller", "UTF-16LE, Müller"})
+    void anotherEncodingNeedsTheOption(String name, String subscriber) throws IOException {
+        Charset encoding = Charset.forName(name);
+        String text = ASCII_LINES + subscriber;
+
+        assertRefused(
+                ("ip\n" + subscriber).getBytes(encoding),
+                "line 2: The text is not valid UTF-8. Save the file as UTF-8, or name its encoding with --encoding."
+                        + " For example, Excel's plain CSV needs --encoding windows-1252");
+        assertThat(text(SourceFile.of(pipe(text.getBytes(encoding)), encoding))).isEqualTo(text);
     }
 
     @Test
-    void fallsBackToWindows1252EvenAfterTheHead() throws IOException {
-        assertRead(TEXT.getBytes(WINDOWS_1252), TEXT, WINDOWS_1252);
-        assertRead((ASCII_LINES + TEXT).getBytes(WINDOWS_1252), ASCII_LINES + TEXT, WINDOWS_1252);
-        assertRead("ip\nCafé".getBytes(WINDOWS_1252), "ip\nCafé", WINDOWS_1252);
-    }
-
-    @Test
-    void refusesMixedEncodingsInEitherOrder() {
+    void namesTheLineOfInvalidBytesAfterTheHead() {
         assertRefused(
                 join((TEXT + ASCII_LINES).getBytes(UTF_8), TEXT.getBytes(WINDOWS_1252)),
-                "line 10004: The file mixes encodings: this line is not UTF-8, but line 2 is.");
-        assertRefused(
-                join((TEXT + ASCII_LINES).getBytes(WINDOWS_1252), TEXT.getBytes(UTF_8)),
-                "line 10004: The file mixes encodings: this line has UTF-8, but line 2 is not UTF-8.");
+                "line 10004: The text is not valid UTF-8.");
     }
 
     @Test
-    void usesTheRequestedEncodingStrictly() throws IOException {
-        Charset dos = Charset.forName("IBM850");
-        byte[] bytes = "ip\nMüller\n".getBytes(dos);
+    void usesTheRequestedEncodingStrictly() {
+        byte[] bytes = "ip\nMüller\n".getBytes(Charset.forName("IBM850"));
 
-        assertRefused(
-                bytes, "line 2: The text is neither UTF-8 nor Windows-1252. Name the file's encoding with --encoding");
-        assertThat(text(SourceFile.of(pipe(bytes), dos))).isEqualTo("ip\nMüller\n");
-        assertThatThrownBy(() -> SourceFile.of(pipe(bytes), UTF_8))
-                .hasMessageContaining("line 2: The text is not valid UTF-8");
+        assertThatThrownBy(() -> SourceFile.of(pipe(bytes), WINDOWS_1252))
+                .hasMessageContaining("line 2: The text is not valid windows-1252");
+    }
+
+    @Test
+    void aRelatedFileHasTheRequestedEncoding(@TempDir Path directory) throws IOException {
+        Path main = Files.writeString(directory.resolve("dhcpd.conf"), "include \"hosts.conf\";\n");
+        Path included = Files.writeString(directory.resolve("hosts.conf"), TEXT, WINDOWS_1252);
+
+        try (SourceFile file = SourceFile.open(main, WINDOWS_1252);
+                SourceFile related = file.openRelated(included)) {
+            assertThat(text(related)).isEqualTo(TEXT);
+        }
+        try (SourceFile file = SourceFile.open(main)) {
+            assertThatThrownBy(() -> file.openRelated(included)).hasMessageStartingWith("hosts.conf, line 2: ");
+        }
     }
 
     @Test
     void readsEveryMemberOfAGzipFile() throws IOException {
-        byte[] member = gzip(TEXT.getBytes(WINDOWS_1252));
-        assertRead(join(member, member), TEXT + TEXT, WINDOWS_1252);
+        byte[] member = gzip(TEXT.getBytes(UTF_8));
+
+        assertRead(join(member, member), TEXT + TEXT, UTF_8);
     }
 
     @Test
@@ -140,7 +161,8 @@ final class SourceFileTest {
     void refusesOtherBinaryData() {
         byte[] noise = new byte[4_096];
         new Random(1).nextBytes(noise);
-        assertRefused(noise, "binary data");
+        assertRefused(noise, "not valid UTF-8");
+        assertRefused(ASCII_LINES.getBytes(UTF_16LE), "--encoding UTF-16LE");
         assertRefused(new byte[4_096], "binary data");
     }
 
