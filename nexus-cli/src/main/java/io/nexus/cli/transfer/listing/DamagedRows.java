@@ -3,6 +3,7 @@ package io.nexus.cli.transfer.listing;
 import io.nexus.cli.transfer.validation.KnownPool;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.Prefix;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -16,6 +17,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.StringTokenizer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Finds the rows of a listing whose address is unfinished, because a terminal has wrapped or cut them, or a table has shortened a
@@ -224,7 +226,8 @@ final class DamagedRows {
             for (String ip : named.getOrDefault(fragment.line(), List.of())) {
                 isNamed = isNamed || (ip.startsWith(fragment.text()) && cut.add(ip));
             }
-            if (!isNamed) {
+            // Names with undecodable bytes can look alike, so they do not rule out any address.
+            if (!isNamed || lines.get(fragment.line()).indexOf(ListingText.UNDECODABLE) >= 0) {
                 open.putIfAbsent(fragment.text(), fragment);
             }
         }
@@ -276,8 +279,10 @@ final class DamagedRows {
     /** Returns the missing addresses by the index of each line that names their holder. */
     private Map<Integer, List<String>> namedAddresses(Map<String, String> missing) {
         Map<String, List<String>> byHolder = new HashMap<>();
-        missing.forEach((ip, holder) -> byHolder.computeIfAbsent(plainName(holder), name -> new ArrayList<>())
-                .add(ip));
+        missing.forEach((ip, holder) -> Stream.of(holder, asListed(holder))
+                .distinct()
+                .forEach(name -> byHolder.computeIfAbsent(plainName(name), first -> new ArrayList<>())
+                        .add(ip)));
         byHolder.remove("");
         Map<Integer, List<String>> named = new HashMap<>();
         for (int index = 0; !byHolder.isEmpty() && index < lines.size(); index++) {
@@ -294,6 +299,11 @@ final class DamagedRows {
             }
         }
         return named;
+    }
+
+    /** RADIUS reads a name that is not UTF-8 as ISO 8859-1. Returns the text that the same bytes yield in a listing. */
+    private static String asListed(String holder) {
+        return new String(holder.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
     }
 
     /** A BNG and its AAA server may differ in whether a user name has a realm. */

@@ -3,10 +3,9 @@ package io.nexus.cli.transfer.listing;
 import io.nexus.cli.transfer.source.InvalidFileException;
 import io.nexus.cli.transfer.source.LineReader;
 import io.nexus.cli.transfer.source.SourceFile;
-import java.io.ByteArrayInputStream;
+import io.nexus.cluster.common.TextInput;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -18,6 +17,9 @@ import java.util.regex.Pattern;
  * @param lastPage the index of the line at which the last prompt of a pager stood, or -1
  */
 record ListingText(List<String> lines, int lastPage) {
+    /** Stands for bytes that are not UTF-8. */
+    static final char UNDECODABLE = 0xfffd;
+
     private static final Pattern CONTROL = Pattern.compile("\\e\\[[0-?]*+[ -/]*+[@-~]|[\\x00\\x08\\xa0]");
     private static final Pattern INVISIBLE = Pattern.compile("\\p{Cf}");
 
@@ -25,7 +27,6 @@ record ListingText(List<String> lines, int lastPage) {
     private static final Pattern PAGER = Pattern.compile(
             "(?i)\\s*+(?:<?-{2,4} ?\\(?more(?: \\d++%)?\\)? ?-{2,4}>?|Press any key to continue \\(Q to quit\\)|Press Q to quit[^\\r\\n.]{0,120}\\.|-- \\[Q quit[^]\\r\\n]{0,80}])");
 
-    /** Reads a listing in any encoding that an import detects. */
     static ListingText read(InputStream bytes) throws IOException {
         String text = decode(bytes);
         if (!isPlain(text)) {
@@ -46,23 +47,16 @@ record ListingText(List<String> lines, int lastPage) {
         return new ListingText(lines, lastPage);
     }
 
+    /**
+     * Unlike an import, a listing is not refused for bytes that are not UTF-8. Subscribers choose their host names, so one of them could
+     * otherwise stop all tables of a BNG. The addresses are ASCII, and remain readable.
+     */
     private static String decode(InputStream in) throws IOException {
-        byte[] bytes = in.readNBytes(SessionListing.BYTES_MAX + 1);
-        StringBuilder text = new StringBuilder(bytes.length);
-        try (SourceFile file = SourceFile.of(new ByteArrayInputStream(bytes), null)) {
-            char[] buffer = new char[8_192];
-            for (int count = 0;
-                    count >= 0 && text.length() <= SessionListing.BYTES_MAX;
-                    count = file.text().read(buffer)) {
-                text.append(buffer, 0, count);
-            }
-        } catch (InvalidFileException e) { // an import refuses XML, and takes a pager's backspaces for binary data
-            text = new StringBuilder(new String(bytes, StandardCharsets.UTF_8));
-        }
-        if (Math.max(bytes.length, text.length()) > SessionListing.BYTES_MAX) {
+        byte[] bytes = SourceFile.decompressed(in).readNBytes(SessionListing.BYTES_MAX + 1);
+        if (bytes.length > SessionListing.BYTES_MAX) {
             throw new InvalidFileException("The listing exceeds 32 MiB. Select fewer columns.");
         }
-        return text.toString();
+        return TextInput.decode(bytes, UNDECODABLE);
     }
 
     private static boolean isPlain(String text) {

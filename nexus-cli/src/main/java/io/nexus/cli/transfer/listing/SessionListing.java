@@ -74,7 +74,6 @@ public final class SessionListing {
     /** The index of the last line that has an address, or -1. */
     private int lastRow = -1;
 
-    /** Reads a listing in any encoding that an import detects. */
     public SessionListing(InputStream bytes) throws IOException {
         text = ListingText.read(bytes);
         List<String> lines = text.lines();
@@ -270,7 +269,9 @@ public final class SessionListing {
             // name.
             boolean isUserName = !name.startsWith("unknown-")
                     && !(name.contains(":") && CLIENT_ID.matcher(name).matches());
-            if (isUserName && Ids.subscriberProblem(name) == null) {
+            // A name with undecodable bytes would differ from the holder's name, and so show a conflict that does not
+            // exist.
+            if (isUserName && name.indexOf(ListingText.UNDECODABLE) < 0 && Ids.subscriberProblem(name) == null) {
                 addressesIn(row.cells().getOrDefault("ip", ""))
                         .forEach(address -> names.merge(address, List.of(name), SessionListing::union));
             }

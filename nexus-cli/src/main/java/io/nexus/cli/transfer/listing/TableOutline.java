@@ -216,7 +216,9 @@ final class TableOutline {
     private static boolean isPlainWord(String word) {
         int start = word.startsWith("%") || word.startsWith("[") ? 1 : 0;
         int end = start;
-        while (end < word.length() && Character.isLetter(word.charAt(end))) {
+        // Undecodable bytes count as letters, so that an error message in another encoding is still a sentence.
+        while (end < word.length()
+                && (Character.isLetter(word.charAt(end)) || word.charAt(end) == ListingText.UNDECODABLE)) {
             end++;
         }
         return end - start >= 2
