@@ -21,12 +21,14 @@ record GroupAttributeChange(String id, List<PoolUpdate> updates) {
         if (byPool.isEmpty()) {
             return List.of();
         }
-        return PoolSplitter.groups(client).entrySet().stream()
-                .filter(group -> group.getValue().size() > 1 && byPool.keySet().containsAll(group.getValue()))
-                .map(group -> new GroupAttributeChange(
-                        group.getKey(),
-                        group.getValue().stream().map(byPool::get).toList()))
-                .toList();
+        return new ImportPoolReader(client)
+                .groups().entrySet().stream()
+                        .filter(group ->
+                                group.getValue().size() > 1 && byPool.keySet().containsAll(group.getValue()))
+                        .map(group -> new GroupAttributeChange(
+                                group.getKey(),
+                                group.getValue().stream().map(byPool::get).toList()))
+                        .toList();
     }
 
     private static PoolUpdate attributeOnly(PoolUpdate update) {

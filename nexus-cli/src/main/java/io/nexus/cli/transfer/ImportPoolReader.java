@@ -4,7 +4,11 @@ import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.ReadAt;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.GetPoolRequest;
+import io.nexus.api.v1.Group;
+import io.nexus.api.v1.ListAllocationsRequest;
+import io.nexus.api.v1.ListGroupsRequest;
 import io.nexus.api.v1.ListPoolsRequest;
+import io.nexus.api.v1.ListReservationsRequest;
 import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.Reservation;
@@ -12,30 +16,27 @@ import io.nexus.cli.common.Responses;
 import io.nexus.server.mapping.ProtoMapper;
 import io.nexus.statemachine.model.Prefix;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
-/** Reads pools linearizably, as they are going to be after some {@linkplain PoolSplit splits}. Every read blocks. */
+/** Reads pools, their rows and the pool groups linearizably. Every read blocks. */
 public final class ImportPoolReader {
     private final NexusClient client;
-    private final Map<String, Piece> pieces = new HashMap<>();
-    private final Set<String> replaced = new HashSet<>();
 
-    private record Piece(PoolSpec spec, PoolRows rows) {}
-
-    public ImportPoolReader(NexusClient client, List<PoolSplit> splits) {
+    public ImportPoolReader(NexusClient client) {
         this.client = client;
-        for (PoolSplit split : splits) {
-            replaced.add(split.source().getId());
-            split.pieces()
-                    .forEach(spec -> pieces.put(
-                            spec.getId(), new Piece(spec, split.rows().within(spec))));
-        }
+    }
+
+    /** Returns the pool ids of each pool group. */
+    public Map<String, List<String>> groups() {
+        ListGroupsRequest all = ListGroupsRequest.newBuilder()
+                .setConsistency(ReadAt.OWNER.consistency())
+                .build();
+        return Responses.await(client.catalogue().listGroups(all)).getGroupsList().stream()
+                .collect(Collectors.toMap(Group::getId, Group::getPoolsList));
     }
 
     /** Returns all pools by id. */
@@ -47,37 +48,30 @@ public final class ImportPoolReader {
         Responses.await(client.listPools(all))
                 .getPoolsList()
                 .forEach(pool -> specs.put(pool.getSpec().getId(), pool.getSpec()));
-        specs.keySet().removeAll(replaced);
-        pieces.forEach((id, piece) -> specs.put(id, piece.spec));
         return specs;
     }
 
     Pool pool(String id) {
-        Piece piece = pieces.get(id);
-        return piece != null
-                ? Pool.newBuilder()
-                        .setSpec(piece.spec)
-                        .setAllocated(piece.rows.allocations().size())
-                        .build()
-                : Responses.await(client.getPool(GetPoolRequest.newBuilder()
-                        .setId(id)
-                        .setConsistency(ReadAt.OWNER.consistency())
-                        .build()));
+        return Responses.await(client.getPool(GetPoolRequest.newBuilder()
+                .setId(id)
+                .setConsistency(ReadAt.OWNER.consistency())
+                .build()));
     }
 
-    /** The allocations of a piece keep the id of their present pool, so that their receipts match. */
     void forEachAllocation(String id, Consumer<Allocation> visitor) {
-        Piece piece = pieces.get(id);
-        if (piece == null) {
-            PoolRows.forEachAllocation(client, id, visitor);
-        } else {
-            piece.rows.allocations().forEach(visitor);
-        }
+        ListAllocationsRequest all = ListAllocationsRequest.newBuilder()
+                .setPoolId(id)
+                .setConsistency(ReadAt.OWNER.consistency())
+                .build();
+        new AllocationPages(client).forEach(all, 0, visitor);
     }
 
     List<Reservation> reservations(String id) {
-        Piece piece = pieces.get(id);
-        return piece == null ? PoolRows.readReservations(client, id) : piece.rows.reservations();
+        ListReservationsRequest all = ListReservationsRequest.newBuilder()
+                .setPoolId(id)
+                .setConsistency(ReadAt.OWNER.consistency())
+                .build();
+        return Responses.await(client.reservations().list(all)).getReservationsList();
     }
 
     public PoolContents contents(String id) {

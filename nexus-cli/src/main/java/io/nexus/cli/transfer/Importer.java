@@ -40,7 +40,7 @@ public final class Importer {
     /** Addresses that are allocated before they are reserved, because the reservation would quarantine them. */
     private final Set<ImportRow.Unit> afterAllocation = new HashSet<>();
 
-    private ImportPoolReader reader;
+    private final ImportPoolReader reader;
     private PoolChanges poolChanges = PoolChanges.NONE;
     private final StaticMarks marks;
     /** Static addresses are marked before they are allocated, because a second run leaves a permanent allocation as it is. */
@@ -78,7 +78,7 @@ public final class Importer {
         this.receipts = new ImportReceipts(settings.receipts);
         this.marks = new StaticMarks(client);
         this.client = client;
-        this.reader = new ImportPoolReader(client, List.of());
+        this.reader = new ImportPoolReader(client);
         this.settings = settings;
         this.progress = progress;
     }
@@ -86,11 +86,6 @@ public final class Importer {
     /** Returns the cluster's pools by id, which validation needs. Blocks. */
     public Map<String, PoolSpec> existingPools() {
         return reader.specs();
-    }
-
-    /** Lets a dry run see the pools as they would be after the splits. */
-    public void assume(List<PoolSplit> splits) {
-        reader = new ImportPoolReader(client, splits);
     }
 
     /** Makes the import change pools and pool groups too. Call this before it runs. */

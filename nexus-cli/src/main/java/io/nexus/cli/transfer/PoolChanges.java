@@ -1,9 +1,12 @@
 package io.nexus.cli.transfer;
 
 import io.nexus.api.client.NexusClient;
+import io.nexus.api.client.NexusClientException;
+import io.nexus.api.v1.ListRecordsRequest;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.common.Responses;
 import io.nexus.cluster.error.ProblemException;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.GroupEntry;
@@ -51,7 +54,7 @@ public record PoolChanges(List<PoolUpdate> beforeRows, List<PoolUpdate> afterRow
     /** Throws if a limited credential would take pools out of a group, because it could lose the right to put them back. Blocks. */
     void requirePermitted(NexusClient client) {
         List<GroupAttributeChange> needed = GroupAttributeChange.neededBy(beforeRows, client);
-        if (!needed.isEmpty() && !PoolSplitter.hasUnlimitedCredential(client)) {
+        if (!needed.isEmpty() && !hasUnlimitedCredential(client)) {
             throw new CommandException(
                     ExitCode.DENIED,
                     "The file changes the RADIUS attribute of pool group "
@@ -69,5 +72,19 @@ public record PoolChanges(List<PoolUpdate> beforeRows, List<PoolUpdate> afterRow
     void applyAfterRows(NexusClient client) {
         afterRows.forEach(update -> update.apply(client));
         groups.forEach(group -> group.apply(client));
+    }
+
+    /** Only a credential without limits can list sessions. */
+    private static boolean hasUnlimitedCredential(NexusClient client) {
+        try {
+            Responses.await(client.records()
+                    .listSessions(ListRecordsRequest.newBuilder().setLimit(1).build()));
+            return true;
+        } catch (NexusClientException failure) {
+            if (ExitCode.of(failure) != ExitCode.DENIED) {
+                throw failure;
+            }
+            return false;
+        }
     }
 }

@@ -172,8 +172,8 @@ public final class PoolPlan {
 
     private void finish(NexusClient client, PoolSpec pool) {
         pauseBlocks(client, pool);
-        PoolSpec from = asUnfinished(
-                new ImportPoolReader(client, List.of()).pool(pool.getId()).getSpec());
+        PoolSpec from =
+                asUnfinished(new ImportPoolReader(client).pool(pool.getId()).getSpec());
         PoolSpec to = asFinished(from).toBuilder()
                 .putAllMetadata(pool.getMetadataMap())
                 .build();

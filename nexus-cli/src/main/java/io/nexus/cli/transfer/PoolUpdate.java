@@ -30,7 +30,7 @@ public record PoolUpdate(PoolSpec from, PoolSpec to) {
 
     /** Applies the difference to the pool's current settings. Blocks. */
     void apply(NexusClient client, String requestIdPrefix) {
-        ImportPoolReader reader = new ImportPoolReader(client, List.of());
+        ImportPoolReader reader = new ImportPoolReader(client);
         OptimisticUpdates.retry("pool " + to.getId(), () -> tryApply(client, reader.pool(to.getId()), requestIdPrefix));
     }
 
@@ -43,7 +43,8 @@ public record PoolUpdate(PoolSpec from, PoolSpec to) {
             request.setIfRevision(read.getRevision());
         }
         if (!requestIdPrefix.isEmpty()) {
-            // Only a split has a prefix. It closes its pool on purpose, and opens the pieces afterwards.
+            // Only the completion of a split has a prefix. It keeps a pool closed on purpose until the pool has its
+            // rows.
             request.setRequestId(requestIdPrefix + UUID.randomUUID()).setForce(true);
         }
         return OptimisticUpdates.isApplied(client.updatePool(request.build()));

@@ -1,75 +1,32 @@
 package io.nexus.cli.transfer;
 
-import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.Group;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.Reservation;
-import io.nexus.cli.common.FileErrors;
 import io.nexus.statemachine.files.PrivateFiles;
 import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Keeps a running {@link PoolSplit} on disk, because the cluster lacks its rows between their release and their allocation. The
+ * Reads the file in which an import has kept a running {@link PoolSplit}, because the cluster lacks its rows between their release and their allocation. The
  * file is {@link #MAGIC}, six lists, the split's id, and a byte that is 1 once the split has started.
  * A list is a count and that many length-delimited protobuf messages.
  */
 record SplitJournal(Path file) {
-    private static final long MAGIC = 0x4e58_5350_4c54_3031L; // NXSPLT01
+    static final long MAGIC = 0x4e58_5350_4c54_3031L; // NXSPLT01
 
     /** Opens the file whose lock keeps an import from resuming the split of a running one. */
     FileChannel openLockFile() throws IOException {
         return PrivateFiles.open(Path.of(file + ".lock"));
-    }
-
-    /** Returns once the file and its name are durable. */
-    void write(PoolSplit split) throws IOException {
-        Path temporary = Path.of(file + ".part");
-        try (FileChannel channel = PrivateFiles.open(temporary, StandardOpenOption.TRUNCATE_EXISTING)) {
-            DataOutputStream out = new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(channel)));
-            out.writeLong(MAGIC);
-            for (List<? extends Message> list : List.of(
-                    List.of(split.source()),
-                    split.pieces(),
-                    split.groupsBefore(),
-                    split.groupsAfter(),
-                    split.rows().allocations(),
-                    split.rows().reservations())) {
-                out.writeInt(list.size());
-                for (Message message : list) {
-                    message.writeDelimitedTo(out);
-                }
-            }
-            out.writeUTF(split.id());
-            out.writeBoolean(false);
-            out.flush();
-            channel.force(true);
-        } catch (IOException e) {
-            throw FileErrors.cannotWrite(file, e);
-        }
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-        syncDirectory();
-    }
-
-    void markStarted() throws IOException {
-        try (RandomAccessFile journal = new RandomAccessFile(file.toFile(), "rwd")) {
-            journal.seek(journal.length() - 1);
-            journal.writeBoolean(true);
-        }
     }
 
     /** Returns false if the split has released no row. */

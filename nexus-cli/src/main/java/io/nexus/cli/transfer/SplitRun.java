@@ -11,16 +11,13 @@ import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.DeleteGroupRequest;
 import io.nexus.api.v1.DeletePoolRequest;
 import io.nexus.api.v1.Group;
-import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
-import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.api.v1.Reservation;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Responses;
 import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.model.PoolRules;
-import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.SplitMarks;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,17 +29,16 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Applies one {@link PoolSplit}. The deletion of the source pool is the commit point: {@link #finish} writes the rows to the
+ * Finishes one interrupted {@link PoolSplit}. The deletion of the source pool is the commit point: {@link #finish} writes the rows to the
  * source while that exists, and otherwise to the pieces. A pool is <em>closed</em> while it may lack rows: all its addresses are
  * on request, so no newcomer gets one. The {@linkplain SplitMarks marker} makes the cluster refuse other clients meanwhile.
  * Every method blocks.
  */
 record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
     private static final int IN_FLIGHT_MAX = 64;
-    private static final String SPLIT_KEY = "split";
+    static final String SPLIT_KEY = "split";
 
     /** A closed pool has no exclusions, because an exclusion may cover an allocation. */
     static PoolSpec closed(PoolSpec pool) {
@@ -51,33 +47,6 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
                 .clearOnRequest()
                 .addOnRequest(pool.getRange())
                 .putMetadata(CLOSED_KEY, "split")
-                .build();
-    }
-
-    /** Returns false if another import or an operator has changed the source, or taken the id of a piece, since the plan. */
-    boolean isCurrent() {
-        String id = split.source().getId();
-        Map<String, PoolSpec> pools = reader().specs();
-        Set<String> groups = PoolSplitter.groups(client).keySet();
-        return split.source().equals(pools.get(id))
-                && split.pieces().stream()
-                        .map(PoolSpec::getId)
-                        .noneMatch(piece -> pools.containsKey(piece) || groups.contains(piece))
-                && PoolRows.read(client, id).equals(split.rows());
-    }
-
-    private PoolSpec marker() {
-        PoolSpec source = split.source();
-        return PoolSpec.newBuilder()
-                .setId(SplitMarks.MARKER)
-                .setSpace(SplitMarks.MARKER)
-                .setCidr("192.0.2.0/30") // A pool needs addresses; RFC 5737 reserves these.
-                .setDraining(true)
-                .setReplicas(source.getReplicas())
-                .putMetadata(SPLIT_KEY, split.id())
-                .putMetadata(SplitMarks.POOL_KEY, source.getId())
-                .putMetadata(SplitMarks.SPACE_KEY, TargetPool.validate(source).space())
-                .putMetadata(SplitMarks.RANGE_KEY, source.getRange())
                 .build();
     }
 
@@ -92,7 +61,8 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
                 .build()));
     }
 
-    private static PoolSpec draining(PoolSpec pool) {
+    /** Returns the source as the split has left it before it released the first row. */
+    static PoolSpec draining(PoolSpec pool) {
         return pool.toBuilder()
                 .setDraining(true)
                 .clearOnRequest()
@@ -101,83 +71,11 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
                 .build();
     }
 
-    /**
-     * Creates the marker and closes the source. Returns false, and leaves nothing to finish, if another split is running, or if
-     * the source has changed or is gone.
-     */
-    boolean start() {
-        try {
-            create(marker());
-        } catch (NexusClientException failure) {
-            if (!Reason.POOL_EXISTS.name().equals(failure.reason())) {
-                throw failure;
-            }
-            return false;
-        }
-        boolean isClosed = closeSource();
-        if (!isClosed) {
-            deleteMarker();
-        }
-        return isClosed;
-    }
-
-    private boolean closeSource() {
-        PoolSpec source = split.source();
-        try {
-            Pool read = reader().pool(source.getId());
-            return source.equals(read.getSpec())
-                    && new PoolUpdate(source, draining(source)).tryApply(client, read, SplitMarks.REQUEST_ID_PREFIX);
-        } catch (NexusClientException failure) {
-            if (!Reason.NO_SUCH_POOL.name().equals(failure.reason())) {
-                throw failure;
-            }
-            return false;
-        }
-    }
-
-    /** Releases the closed source's allocations. Returns false as soon as a row turns out to have changed, or to be in use. */
-    boolean emptySource() {
-        PoolSpec source = split.source();
-        AtomicBoolean isUnused =
-                new AtomicBoolean(PoolRows.read(client, source.getId()).equals(split.rows()));
-        RequestWindow window = new RequestWindow(IN_FLIGHT_MAX);
-        try (NexusStream stream = client.stream()) {
-            for (Allocation held : split.rows().allocations()) {
-                if (isUnused.get()) {
-                    window.submit(() -> stream.release(releaseIfUnused(held)), refusal -> isUnused.set(false));
-                }
-            }
-            window.drain();
-        }
-        return isUnused.get();
-    }
-
-    private static ReleaseRequest releaseIfUnused(Allocation held) {
-        return ReleaseRequest.newBuilder()
-                .setPoolId(held.getPoolId())
-                .setSubscriberId(held.getSubscriberId())
-                .setDuid(held.getDuid())
-                .setIaid(held.getIaid())
-                .setIp(ImportPlan.prefixOf(held).toString())
-                .setGeneration(held.getGeneration())
-                .setUnusedSince(held.getLastRenewed())
-                .build();
-    }
-
-    /** Deletes the source, unless it has a setting or a reservation that the pieces would lack. */
-    void deleteSourceIfUnchanged() {
-        String id = split.source().getId();
-        if (draining(split.source()).equals(reader().specs().get(id))
-                && Set.copyOf(split.rows().reservations()).containsAll(PoolRows.readReservations(client, id))) {
-            deleteSource();
-        }
-    }
-
     /** Deletes the source, unless the cluster refuses because a session or an ISP has begun to use it. */
-    private void deleteSource() {
+    void deleteSource() {
         String id = split.source().getId();
         try {
-            Map<String, List<String>> current = PoolSplitter.groups(client);
+            Map<String, List<String>> current = reader().groups();
             for (Group group : split.groupsBefore()) {
                 setGroup(
                         group.getId(),
@@ -195,8 +93,8 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
         }
     }
 
-    /** Completes the split and returns true, or undoes it. An interrupted call can be repeated. */
-    boolean finish() {
+    /** Completes the split if the source is deleted, and otherwise undoes it. An interrupted call can be repeated. */
+    void finish() {
         PoolSpec marker = reader().specs().get(SplitMarks.MARKER);
         if (marker != null && !isOwn(marker)) {
             throw new CommandException(
@@ -228,7 +126,6 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
             unfinished.forEach(pool -> update(closed(pool), pool));
         }
         deleteMarker();
-        return isCommitted;
     }
 
     private boolean isOwn(PoolSpec marker) {
@@ -251,7 +148,7 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
     private void writeRows(PoolSpec pool) {
         PoolRows rows = split.rows().within(pool);
         Map<String, Allocation> present = new HashMap<>();
-        PoolRows.forEachAllocation(client, pool.getId(), held -> present.put(held.getIp(), held));
+        reader().forEachAllocation(pool.getId(), held -> present.put(held.getIp(), held));
         Queue<NexusClientException> refusals = new ConcurrentLinkedQueue<>();
         RequestWindow window = new RequestWindow(IN_FLIGHT_MAX);
         try (NexusStream stream = client.stream()) {
@@ -315,7 +212,7 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
     }
 
     private void restoreGroups(List<Group> groups) {
-        Map<String, List<String>> current = PoolSplitter.groups(client);
+        Map<String, List<String>> current = reader().groups();
         Set<String> pools = reader().specs().keySet();
         for (Group group : groups) {
             Set<String> members = new LinkedHashSet<>(group.getPoolsList());
@@ -342,6 +239,6 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
     }
 
     private ImportPoolReader reader() {
-        return new ImportPoolReader(client, List.of());
+        return new ImportPoolReader(client);
     }
 }

@@ -64,6 +64,11 @@ record Fixtures(Path directory) {
         return fromLevel4().contains(this);
     }
 
+    /** An import no longer splits a pool from the release of level 6 on. */
+    boolean hasInterruptedSplit() {
+        return !fromLevel(6).contains(this);
+    }
+
     boolean hasLevel5() {
         return fromLevel(5).contains(this);
     }

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 
 /**
  * A node's data directory and an import's files after <em>incidents</em>: events whose state a healthy node lacks, or keeps
- * only for moments. {@link IncidentWorkload} lists them.
+ * only for moments. {@link IncidentWorkload} lists them. The releases of levels 3 to 5 have also left an interrupted split.
  */
 record IncidentFiles(Path directory) {
     Path data() {

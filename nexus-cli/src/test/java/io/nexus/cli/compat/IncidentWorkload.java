@@ -2,8 +2,6 @@ package io.nexus.cli.compat;
 
 import static org.awaitility.Awaitility.await;
 
-import io.nexus.api.client.NexusClient;
-import io.nexus.cli.transfer.InterruptedSplit;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.SessionCommand.EndBngSessions;
@@ -13,25 +11,22 @@ import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.RowKeys;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
 /**
- * Fills {@link IncidentFiles} with a step of the log's time, a collision, an interrupted split, a pool that waits for lost
- * leases, and a queued BNG restart.
+ * Fills {@link IncidentFiles} with a step of the log's time, a collision, a pool that waits for lost leases,
+ * and a queued BNG restart.
  * {@link #main} runs in its own JVM, because its embedded node needs a shifted clock.
  */
 final class IncidentWorkload {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    private final IncidentFiles files;
     private final Caller caller;
     private final NodeInternals internals;
 
-    private IncidentWorkload(IncidentFiles files, EmbeddedNode node) {
-        this.files = files;
+    private IncidentWorkload(EmbeddedNode node) {
         this.caller = node.caller();
         this.internals = node.internals();
     }
@@ -56,11 +51,10 @@ final class IncidentWorkload {
     public static void main(String[] args) throws Exception {
         IncidentFiles files = new IncidentFiles(Path.of(args[0]));
         try (EmbeddedNode node = EmbeddedNode.single(files.data())) {
-            IncidentWorkload workload = new IncidentWorkload(files, node);
+            IncidentWorkload workload = new IncidentWorkload(node);
             node.awaitUnconfirmedClock();
             node.confirmClock();
             workload.collide();
-            workload.interruptSplit();
             workload.awaitLostLeases();
             workload.queueRestart();
         }
@@ -78,25 +72,6 @@ final class IncidentWorkload {
         caller.require("nexus release ann --pool collided");
         caller.require("nexus allocate bob --pool collided");
         internals.submit(pool.segment(), new Command.AdoptOrphans(0, List.of(lost), false));
-    }
-
-    private void interruptSplit() throws IOException, InterruptedException {
-        files.importFile(caller, Files.writeString(files.directory().resolve("users"), """
-                kim Cleartext-Password := "made-up"
-                \tFramed-IP-Address = 10.1.0.2
-                lee Cleartext-Password := "made-up"
-                \tFramed-IP-Address = 10.1.0.9
-                """));
-        caller.require("nexus group create imported pool-10-1-0-0");
-        String ranges = """
-                /ip pool
-                add name=homes ranges=10.1.0.2
-                add name=shops ranges=10.1.0.9
-                """;
-        Files.writeString(files.ranges(), ranges);
-        try (NexusClient client = new NexusClient(List.of(caller.ports().grpc()), TIMEOUT)) {
-            InterruptedSplit.create(client, files.receipts(), "pool-10-1-0-0", ranges);
-        }
     }
 
     /** Lets the only BNG of a learning pool release its only lease. The pool then waits until the BNG's lost leases have expired. */

@@ -26,7 +26,9 @@ class ReleasedIncidentsTest {
             caller.require("nexus upgrade finalize");
             assertRestartEndsOnlyTheLeasesOfItsBng(caller);
             assertCollisionCanBeDismissed(caller);
-            assertImportCompletesTheSplit(caller, files);
+            if (release.hasInterruptedSplit()) {
+                assertImportCompletesTheSplit(caller, files);
+            }
             assertClockStepHasEndedNoLease(caller);
             if (release.hasLevel5()) {
                 assertPoolStillWaitsForLostLeases(caller);

@@ -44,7 +44,7 @@ class PoolChangesTest {
             nexus.ok("pool create pd%d --cidr 2001:db8:%d::/60 --prefix-length 64".formatted(i, i));
         }
         nexus.ok("group create pd pd1 pd2");
-        ImportPoolReader reader = new ImportPoolReader(client, List.of());
+        ImportPoolReader reader = new ImportPoolReader(client);
         List<PoolUpdate> updates = Stream.of("pd1", "pd2")
                 .map(id -> reader.pool(id).getSpec())
                 .map(pool -> new PoolUpdate(
@@ -58,7 +58,7 @@ class PoolChangesTest {
         assertThatThrownBy(() -> new PoolChanges(updates, List.of(), List.of()).applyBeforeRows(client))
                 .isInstanceOf(NexusClientException.class);
 
-        assertThat(PoolSplitter.groups(client)).containsEntry("pd", List.of("pd1", "pd2"));
+        assertThat(new ImportPoolReader(client).groups()).containsEntry("pd", List.of("pd1", "pd2"));
         assertThat(reader.pool("pd1").getSpec()).isEqualTo(updates.get(0).from());
     }
 
@@ -103,6 +103,6 @@ class PoolChangesTest {
 
         planned.apply(client);
 
-        assertThat(PoolSplitter.groups(client)).containsEntry("homes", List.of("p1", "p3", "p4"));
+        assertThat(new ImportPoolReader(client).groups()).containsEntry("homes", List.of("p1", "p3", "p4"));
     }
 }

@@ -13,8 +13,6 @@ import io.nexus.api.v1.Reservation;
 import io.nexus.cli.command.NodeCommands;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.local.EmbeddedNode;
-import io.nexus.cli.transfer.proposal.PoolProposal;
-import io.nexus.cli.transfer.validation.ImportFile;
 import io.nexus.statemachine.model.SplitMarks;
 import java.io.IOException;
 import java.net.URI;
@@ -24,18 +22,17 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the split of a guessed pool under interruptions and concurrent changes. */
+/** Tests how a split that an earlier version has begun is protected from other clients, and how it is finished. */
 class PoolSplitterTest {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
@@ -84,41 +81,34 @@ class PoolSplitterTest {
                 .formatted(subnet, net, subnet, net, net);
     }
 
-    private PoolSplit plan(String id, String bounds) throws IOException {
-        PoolSplitter splitter = new PoolSplitter(client, receipts);
-        ImportPoolReader reader = new ImportPoolReader(client, List.of());
-        ImportFile file = ImportFiles.read(
-                new ImportFile.Settings(Map.of(), "", false, false, null, null, "", List.of(), true),
-                reader.specs(),
-                bounds);
-        return PoolProposal.of(file)
-                .cuts()
-                .get(0)
-                .split(splitter.unusedRows(id).orElseThrow(), PoolSplitter.groups(client), taken -> false);
+    private ReleasedSplit plan(int subnet) {
+        return new ReleasedSplit(
+                client,
+                receipts,
+                "pool-10-%d-0-0".formatted(subnet),
+                "all" + subnet,
+                "10.%1$d.0.2-10.%1$d.0.2".formatted(subnet),
+                "10.%1$d.0.9-10.%1$d.0.9".formatted(subnet));
     }
 
-    @ParameterizedTest
-    @CsvSource({"10,allocate ann --pool pool-10-10-0-0", "11,allocate ann --pool all11"})
-    void permanentAllocationInUse_preventsTheSplit(int subnet, String use) throws IOException {
-        String id = "pool-10-" + subnet + "-0-0";
-        PoolSplit split = plan(id, importGuess(subnet));
-        nexus.ok(use);
-
-        assertThat(new PoolSplitter(client, receipts).split(split)).isFalse();
-        assertThat(PoolRows.read(client, id).allocations())
-                .hasSize(2)
-                .contains(split.rows().allocations().get(1));
+    /** Returns a split whose source is closed and has lost its allocations. */
+    private ReleasedSplit begin(int subnet) throws IOException {
+        importGuess(subnet);
+        ReleasedSplit split = plan(subnet);
+        split.start();
+        split.emptySource();
+        return split;
     }
 
-    @Test
-    void outdatedPlan_restoresNoReleasedRow() throws IOException {
-        String id = "pool-10-12-0-0";
-        PoolSplit split = plan(id, importGuess(12));
-        nexus.ok("release ann --pool " + id);
-        PoolRows before = PoolRows.read(client, id);
+    private void finish(ReleasedSplit split) throws IOException {
+        split.writeJournal(true);
+        new PoolSplitter(client, receipts).resume();
+    }
 
-        assertThat(new PoolSplitter(client, receipts).split(split)).isFalse();
-        assertThat(PoolRows.read(client, id)).isEqualTo(before);
+    private static List<Allocation> allocations(String pool) {
+        List<Allocation> allocations = new ArrayList<>();
+        new ImportPoolReader(client).forEachAllocation(pool, allocations::add);
+        return allocations;
     }
 
     private static HttpResponse<String> send(String method, String route, String body) {
@@ -154,30 +144,26 @@ class PoolSplitterTest {
     @Test
     void otherClients_areRefusedUntilTheSplitHasFinished() throws IOException {
         String id = "pool-10-13-0-0";
-        PoolSplit split = plan(id, importGuess(13));
-        try (ImportReceipts written = new ImportReceipts(receipts)) {
-            SplitRun run = new SplitRun(client, split, written);
-            assertThat(run.start() && run.emptySource()).isTrue();
-            assertAddressIsFenced(id, "10.13.0.2");
-            assertFenced(send("PATCH", "pools/" + id, "{'draining':false}"));
-            assertFenced(send("DELETE", "pools/" + id + "/reservations/10.13.0.9", ""));
-            // This request id passes the node's check, as any request does on a node that lags. The segment refuses it.
-            assertFenced(send(
-                    "POST",
-                    "pools/" + id + "/reservations",
-                    "{'subscriber_id':'eve','ip':'10.13.0.2','request_id':'import-split-1'}"));
+        ReleasedSplit split = begin(13);
+        assertAddressIsFenced(id, "10.13.0.2");
+        assertFenced(send("PATCH", "pools/" + id, "{'draining':false}"));
+        assertFenced(send("DELETE", "pools/" + id + "/reservations/10.13.0.9", ""));
+        // This request id passes the node's check, as any request does on a node that lags. The segment refuses it.
+        assertFenced(send(
+                "POST",
+                "pools/" + id + "/reservations",
+                "{'subscriber_id':'eve','ip':'10.13.0.2','request_id':'import-split-1'}"));
 
-            run.deleteSourceIfUnchanged();
-            assertAddressIsFenced(id, "10.13.0.2");
-            assertFenced(send("POST", "pools", "{'id':'other','cidr':'10.13.0.0/24'}"));
-            assertThat(staticLogin("joe", "10.13.1.2").statusCode()).isBetween(200, 204);
+        split.deleteSource();
+        assertAddressIsFenced(id, "10.13.0.2");
+        assertFenced(send("POST", "pools", "{'id':'other','cidr':'10.13.0.0/24'}"));
+        assertThat(staticLogin("joe", "10.13.1.2").statusCode()).isBetween(200, 204);
 
-            run.create(SplitRun.closed(split.pieces().get(0)));
-            assertAddressIsFenced(id + "-1", "10.13.0.2");
-            assertThat(run.finish()).isTrue();
-        }
+        split.createPiece(0);
+        assertAddressIsFenced(id + "-1", "10.13.0.2");
+        finish(split);
 
-        assertThat(new ImportPoolReader(client, List.of()).specs()).doesNotContainKey(SplitMarks.MARKER);
+        assertThat(new ImportPoolReader(client).specs()).doesNotContainKey(SplitMarks.MARKER);
         assertThat(staticLogin("eve", "10.13.0.2").body()).contains("ADDRESS_TAKEN");
         assertThat(staticLogin("ann", "10.13.0.9").statusCode()).isEqualTo(200);
     }
@@ -185,25 +171,21 @@ class PoolSplitterTest {
     @Test
     void updateAfterTheMarkerIsDeleted_isRefused_andTheJournalFinishesTheSplit() throws IOException {
         String id = "pool-10-14-0-0";
-        PoolSplit split = plan(id, importGuess(14));
-        try (ImportReceipts written = new ImportReceipts(receipts)) {
-            SplitRun run = new SplitRun(client, split, written);
-            assertThat(run.start() && run.emptySource()).isTrue();
-            nexus.ok("pool delete " + SplitMarks.MARKER);
-            assertFenced(send("PATCH", "pools/" + id, "{'draining':false,'on_request':[]}"));
-            run.deleteSourceIfUnchanged();
-            assertThat(run.finish()).isTrue();
-        }
+        ReleasedSplit split = begin(14);
+        nexus.ok("pool delete " + SplitMarks.MARKER);
+        assertFenced(send("PATCH", "pools/" + id, "{'draining':false,'on_request':[]}"));
+        split.deleteSource();
+        finish(split);
 
-        assertThat(PoolRows.read(client, id + "-1").allocations()).hasSize(1);
-        assertThat(PoolRows.read(client, id + "-2").allocations()).hasSize(1);
+        assertThat(allocations(id + "-1")).hasSize(1);
+        assertThat(allocations(id + "-2")).hasSize(1);
     }
 
     @Test
     void concurrentUpdate_isNeverOverwritten() throws IOException {
         String id = "pool-10-16-0-0";
         importGuess(16);
-        ImportPoolReader reader = new ImportPoolReader(client, List.of());
+        ImportPoolReader reader = new ImportPoolReader(client);
         Pool read = reader.pool(id);
         PoolUpdate update = new PoolUpdate(
                 read.getSpec(),
@@ -230,43 +212,25 @@ class PoolSplitterTest {
     }
 
     @Test
-    void sourceDeletedBeforeTheStart_leavesNoMarker() throws IOException {
-        String id = "pool-10-17-0-0";
-        PoolSplit split = plan(id, importGuess(17));
-        nexus.ok("release ann --pool " + id);
-        PoolRows.read(client, id)
-                .allocations()
-                .forEach(held -> nexus.ok("release bob --pool " + id + " --iaid " + held.getIaid()));
-        client.catalogue().deleteGroup("all17").join();
-        nexus.ok("pool release-suspects " + id); // the released addresses are withheld, which delays the deletion
-        nexus.ok("pool delete " + id);
-
-        try (ImportReceipts written = new ImportReceipts(receipts)) {
-            assertThat(new SplitRun(client, split, written).start()).isFalse();
-        }
-        assertThat(new ImportPoolReader(client, List.of()).specs()).doesNotContainKeys(SplitMarks.MARKER, id + "-1");
-    }
-
-    @Test
     void journalOfASplitThatNeverStarted_writesNoRows() throws IOException {
         String id = "pool-10-41-0-0";
-        PoolSplit split = plan(id, importGuess(41));
+        ReleasedSplit split = begin(41);
+        split.deleteSource();
+        finish(split);
         PoolSplitter splitter = new PoolSplitter(client, receipts);
-        assertThat(splitter.split(split)).isTrue();
         client.catalogue().deleteGroup("all41").join();
         client.catalogue().deleteGroup(id).join();
         nexus.ok("release ann --all --pool " + id + "-2");
         nexus.ok("pool delete " + id + "-2");
 
-        splitter.journal().write(split);
+        split.writeJournal(false);
         splitter.resume();
         assertThat(splitter.isInterrupted()).isFalse();
-        assertThat(new ImportPoolReader(client, List.of()).specs()).doesNotContainKey(id + "-2");
+        assertThat(new ImportPoolReader(client).specs()).doesNotContainKey(id + "-2");
 
-        splitter.journal().write(split);
-        splitter.journal().markStarted();
+        split.writeJournal(true);
         splitter.resume();
-        assertThat(PoolRows.read(client, id + "-2").allocations()).hasSize(1);
+        assertThat(allocations(id + "-2")).hasSize(1);
     }
 
     @Test
@@ -276,13 +240,14 @@ class PoolSplitterTest {
         String users = user.formatted("kim", 2) + user.formatted("lee", 3) + user.formatted("max", 4);
         importFile(ExitCode.OK, " --apply", users);
         String bounds = "/ip pool\nadd name=homes18 ranges=10.18.0.2-10.18.0.3\nadd name=shops18 ranges=10.18.0.4\n";
-        PoolSplit split = plan(id, bounds);
-        try (ImportReceipts written = new ImportReceipts(receipts)) {
-            SplitRun run = new SplitRun(client, split, written);
-            assertThat(run.start() && run.emptySource()).isTrue();
-            run.deleteSourceIfUnchanged();
-            split.pieces().forEach(piece -> run.create(SplitRun.closed(piece)));
-        }
+        nexus.ok("group create all18 " + id);
+        ReleasedSplit split =
+                new ReleasedSplit(client, receipts, id, "all18", "10.18.0.2-10.18.0.3", "10.18.0.4-10.18.0.4");
+        split.start();
+        split.emptySource();
+        split.deleteSource();
+        split.createPiece(0);
+        split.createPiece(1);
 
         assertThat(importFile(ExitCode.REFUSED, "", bounds)).contains("other receipts");
         nexus.ok("pool delete " + SplitMarks.MARKER);
@@ -295,74 +260,46 @@ class PoolSplitterTest {
                         .body())
                 .contains("POOL_EXHAUSTED");
 
-        for (String group : PoolSplitter.groups(client).keySet()) {
+        for (String group : new ImportPoolReader(client).groups().keySet()) {
             if (group.endsWith("18")) {
                 client.catalogue().deleteGroup(group).join();
             }
         }
-        split.pieces().forEach(piece -> nexus.ok("pool delete " + piece.getId()));
+        split.plan.pieces().forEach(piece -> nexus.ok("pool delete " + piece.getId()));
         importFile(ExitCode.OK, " --apply", users);
         assertThat(nexus.ok("lookup kim")).contains("10.18.0.2");
     }
 
     @Test
-    void secondImportOfTheSameSplit_leavesTheFirstOnesMarker() throws IOException {
-        String id = "pool-10-30-0-0";
-        String bounds = importGuess(30);
-        try (ImportReceipts written = new ImportReceipts(receipts)) {
-            SplitRun first = new SplitRun(client, plan(id, bounds), written);
-            SplitRun second = new SplitRun(client, plan(id, bounds), written);
-            assertThat(first.start() && first.emptySource()).isTrue();
-            assertThat(second.start()).isFalse();
-            assertThatThrownBy(second::finish).hasMessageContaining("Another import");
-            first.deleteSourceIfUnchanged();
-            assertAddressIsFenced(id, "10.30.0.2");
-            assertThat(first.finish()).isTrue();
-        }
-    }
-
-    @Test
     void holderThatReturnsUnderAnotherSpelling_keepsItsAddress() throws IOException {
         String id = "pool-10-15-0-0";
-        PoolSplit split = plan(id, importGuess(15));
-        try (ImportReceipts written = new ImportReceipts(receipts)) {
-            SplitRun run = new SplitRun(client, split, written);
-            assertThat(run.start() && run.emptySource()).isTrue();
-            run.deleteSourceIfUnchanged();
-            run.create(SplitRun.closed(split.pieces().get(1)));
-            assertThat(new ImportPoolReader(client, List.of()).specs()).containsKey(id + "-2");
-            send(
-                    "POST",
-                    "radius/accounting",
-                    "{'Acct-Status-Type':'Start','Acct-Session-Id':'1','NAS-Identifier':'bng-1','User-Name':'Ann','Framed-IP-Address':'10.15.0.9'}");
-            assertThat(run.finish()).isTrue();
-        }
+        ReleasedSplit split = begin(15);
+        split.deleteSource();
+        split.createPiece(1);
+        assertThat(new ImportPoolReader(client).specs()).containsKey(id + "-2");
+        send(
+                "POST",
+                "radius/accounting",
+                "{'Acct-Status-Type':'Start','Acct-Session-Id':'1','NAS-Identifier':'bng-1','User-Name':'Ann','Framed-IP-Address':'10.15.0.9'}");
+        finish(split);
 
-        Allocation held = PoolRows.read(client, id + "-2").allocations().get(0);
+        Allocation held = allocations(id + "-2").get(0);
         assertThat(held.getSubscriberId()).isEqualTo("Ann");
         assertThat(held.getExpiresAt()).isZero();
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 1, 2, 3, 4, 5})
+    @ValueSource(ints = {0, 1, 2, 3, 4})
     void interruptedSplit_losesNoRowAndAdmitsNoNewcomer(int steps) throws IOException {
         String id = "pool-10-" + steps + "-0-0";
         String bounds = importGuess(steps);
-        assertThat(importFile(ExitCode.OK, "", bounds))
-                .contains("the import splits", "1 unchanged")
-                .doesNotContain("Warning");
         PoolSplitter splitter = new PoolSplitter(client, receipts);
-        ImportPoolReader reader = new ImportPoolReader(client, List.of());
-        PoolSplit split = plan(id, bounds);
-        splitter.journal().write(split);
-        try (ImportReceipts written = new ImportReceipts(receipts)) {
-            SplitRun run = new SplitRun(client, split, written);
-            Runnable createPiece =
-                    () -> run.create(SplitRun.closed(split.pieces().get(0)));
-            Stream.<Runnable>of(run::start, run::emptySource, run::deleteSourceIfUnchanged, createPiece, run::finish)
-                    .limit(steps)
-                    .forEach(Runnable::run);
-        }
+        ImportPoolReader reader = new ImportPoolReader(client);
+        ReleasedSplit split = plan(steps);
+        split.writeJournal(steps > 1);
+        Stream.<Runnable>of(split::start, split::emptySource, split::deleteSource, () -> split.createPiece(0))
+                .limit(steps)
+                .forEach(Runnable::run);
         for (String pool : List.of(id, id + "-1")) {
             assertThatThrownBy(() -> client.allocate(AllocateRequest.newBuilder()
                                     .setPoolId(pool)
@@ -373,21 +310,22 @@ class PoolSplitterTest {
         }
 
         importFile(ExitCode.REFUSED, "", bounds);
-        assertThat(importFile(ExitCode.OK, " --apply", bounds))
-                .contains("1 unchanged")
-                .doesNotContain("Warning");
+        String report = importFile(ExitCode.OK, " --apply", bounds);
+
+        assertThat(report).contains("1 unchanged");
         assertThat(splitter.isInterrupted()).isFalse();
-        assertThat(PoolSplitter.groups(client))
-                .containsEntry("all" + steps, List.of(id + "-1", id + "-2"))
-                .containsEntry("shops" + steps, List.of(id + "-2"));
-        assertThat(reader.pool(id + "-1").getSpec().getDefaultTtlSeconds()).isEqualTo(7200);
-        assertThat(reader.reservations(id + "-2"))
+        boolean isCommitted = steps >= 3; // Before the deletion of the source, the import undoes the split.
+        List<String> pools = isCommitted ? List.of(id + "-1", id + "-2") : List.of(id);
+        assertThat(report.contains("Warning: Logins to shops")).as(report).isEqualTo(!isCommitted);
+        assertThat(reader.groups()).containsEntry("all" + steps, pools);
+        assertThat(reader.pool(pools.get(0)).getSpec().getDefaultTtlSeconds()).isEqualTo(7200);
+        assertThat(reader.reservations(pools.get(pools.size() - 1)))
                 .extracting(Reservation::getStaticOrigin)
                 .containsExactly("file_allocation");
-        Allocation lease = PoolRows.read(client, id + "-1").allocations().get(0);
+        Allocation lease = allocations(pools.get(0)).get(0);
         assertThat(lease.getMac()).isEqualTo("02:ab:00:00:00:01");
         assertThat(lease.getExpiresAt())
-                .isGreaterThanOrEqualTo(split.rows().allocations().get(0).getExpiresAt());
+                .isGreaterThanOrEqualTo(split.plan.rows().allocations().get(0).getExpiresAt());
         try (ImportReceipts written = new ImportReceipts(receipts)) {
             assertThat(written.isSession(lease)).isTrue();
         }

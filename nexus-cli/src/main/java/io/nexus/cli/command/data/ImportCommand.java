@@ -16,7 +16,6 @@ import io.nexus.cli.transfer.ImportResult;
 import io.nexus.cli.transfer.ImportRow;
 import io.nexus.cli.transfer.ImportRow.State;
 import io.nexus.cli.transfer.Importer;
-import io.nexus.cli.transfer.PoolSplit;
 import io.nexus.cli.transfer.PoolSplitter;
 import io.nexus.cli.transfer.proposal.PoolProposal;
 import io.nexus.cli.transfer.report.ImportReport;
@@ -30,7 +29,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -87,8 +85,10 @@ public final class ImportCommand implements Callable<Integer> {
                 ServedLevel.require(featureLevel(client));
             }
             Importer importer = new Importer(client, applying.settings(), cluster.rawErr());
+            finishInterruptedSplit(client);
             ImportPreparation.Prepared prepared =
-                    prepare(client, importer, new ImportPreparation(client, source, settings));
+                    new ImportPreparation(client, source, settings).prepare(poolsOutsideSplit(importer));
+            refuseIfInvalid(prepared);
             ImportFile input = prepared.input();
             if (applying.createPools) {
                 importer.setPoolChanges(prepared.proposal().changes());
@@ -107,9 +107,7 @@ public final class ImportCommand implements Callable<Integer> {
                 .getFeatureLevel();
     }
 
-    /** Validates the file, and then splits the pools that are in its way. */
-    private ImportPreparation.Prepared prepare(NexusClient client, Importer importer, ImportPreparation preparation)
-            throws IOException {
+    private void finishInterruptedSplit(NexusClient client) throws IOException {
         PoolSplitter splitter = new PoolSplitter(client, applying.settings().receipts());
         if (splitter.isInterrupted()) {
             if (!applying.apply) {
@@ -119,35 +117,16 @@ public final class ImportCommand implements Callable<Integer> {
             }
             splitter.resume();
         }
-        ImportPreparation.Prepared prepared = preparation.prepare(poolsOutsideSplit(importer), splitter);
-        refuseIfInvalid(prepared);
-        for (PoolSplit split : prepared.splits()) {
-            if (applying.apply && !splitter.split(split)) {
-                ImportPreparation.Prepared withoutSplits = preparation.prepare(poolsOutsideSplit(importer), null);
-                refuseIfInvalid(withoutSplits);
-                return withoutSplits;
-            }
-            print((applying.apply ? "The import split" : "With --apply, the import splits") + " the unused pool "
-                    + split.source().getId() + " into "
-                    + split.pieces().stream()
-                            .map(piece -> piece.getId() + " (" + piece.getRange() + ")")
-                            .collect(Collectors.joining(", "))
-                    + ".");
-        }
-        if (!applying.apply) {
-            importer.assume(prepared.splits());
-        }
-        return prepared;
     }
 
-    /** Reads the pools, and fails while another import splits one. */
+    /** Reads the pools, and fails while an import of an earlier version splits one. */
     private static Map<String, PoolSpec> poolsOutsideSplit(Importer importer) {
         Map<String, PoolSpec> existing = importer.existingPools();
         if (existing.containsKey(SplitMarks.MARKER)) {
             throw new CommandException(
                     ExitCode.REFUSED,
                     "An import with other receipts is splitting a pool. Wait for it, or run it again with --apply if it was"
-                            + " interrupted. If its journal is lost, see docs/reference/import.md#splitting-a-pool.");
+                            + " interrupted. If its journal is lost, see docs/reference/import.md#an-interrupted-split.");
         }
         return existing;
     }

@@ -8,23 +8,16 @@ import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.transfer.ImportPoolReader;
 import io.nexus.cli.transfer.PoolChanges;
 import io.nexus.cli.transfer.PoolPlan;
-import io.nexus.cli.transfer.PoolSplit;
-import io.nexus.cli.transfer.PoolSplitter;
-import io.nexus.cli.transfer.proposal.PoolCut;
 import io.nexus.cli.transfer.proposal.PoolProposal;
 import io.nexus.cli.transfer.report.ImportReport;
 import io.nexus.cli.transfer.validation.ImportFile;
 import io.nexus.statemachine.catalogue.CatalogueEngine;
 import io.nexus.statemachine.model.GroupEntry;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /** Reads an import file, and plans the pools that it needs. It changes nothing in the cluster. */
 final class ImportPreparation {
@@ -32,8 +25,8 @@ final class ImportPreparation {
     private final ImportSource source;
     private final ImportFile.Settings settings;
 
-    /** A file whose rows are validated against the pools as they are after the splits and the proposal. */
-    record Prepared(ImportFile input, ImportReport report, List<PoolSplit> splits, PoolProposal proposal) {}
+    /** A file whose rows are validated against the pools as they are after the proposal. */
+    record Prepared(ImportFile input, ImportReport report, PoolProposal proposal) {}
 
     ImportPreparation(NexusClient client, ImportSource source, ImportFile.Settings settings) {
         this.client = client;
@@ -41,45 +34,16 @@ final class ImportPreparation {
         this.settings = settings;
     }
 
-    /**
-     * Reads the file again after each change to the planned pools, because a read retains no cells. Blocks.
-     *
-     * @param splitter null to split no pool
-     */
-    Prepared prepare(Map<String, PoolSpec> clusterPools, @Nullable PoolSplitter splitter) throws IOException {
+    /** Reads the file a second time if it needs other pools, because a read retains no cells. Blocks. */
+    Prepared prepare(Map<String, PoolSpec> clusterPools) throws IOException {
+        ImportPoolReader reader = new ImportPoolReader(client);
         Map<String, PoolSpec> existing = new TreeMap<>(clusterPools);
-        Map<String, List<String>> groups = new HashMap<>(PoolSplitter.groups(client));
-        Set<String> unexamined = new HashSet<>(existing.keySet());
-        List<PoolSplit> splits = new ArrayList<>();
-        ImportFile input;
-        String encoding;
-        PoolProposal proposal;
-        int splitCount;
-        do {
-            splitCount = splits.size();
-            input = new ImportFile(settings, existing, groups);
-            encoding = source.readInto(input);
-            // An invalid line may be the definition of a missing pool.
-            proposal = input.problemCount() == 0
-                    ? PoolProposal.of(input, new ImportPoolReader(client, splits)::contents)
-                    : PoolProposal.NONE;
-            Set<String> names = new HashSet<>(input.pools().keySet());
-            input.networks().forEach(network -> names.add(network.name()));
-            for (PoolCut cut : proposal.cuts()) {
-                if (splitter != null && unexamined.remove(cut.poolId())) {
-                    splitter.unusedRows(cut.poolId())
-                            .map(rows -> cut.split(
-                                    rows,
-                                    groups,
-                                    id -> existing.containsKey(id) || groups.containsKey(id) || names.contains(id)))
-                            .filter(splitter::isPossible)
-                            .ifPresent(split -> {
-                                splits.add(split);
-                                split.applyTo(existing, groups);
-                            });
-                }
-            }
-        } while (splits.size() > splitCount);
+        Map<String, List<String>> groups = new HashMap<>(reader.groups());
+        ImportFile input = new ImportFile(settings, existing, groups);
+        String encoding = source.readInto(input);
+        // An invalid line may be the definition of a missing pool.
+        PoolProposal proposal =
+                input.problemCount() == 0 ? PoolProposal.of(input, reader::contents) : PoolProposal.NONE;
 
         if (settings.createsPools()
                 && input.problemCount() == 0
@@ -92,7 +56,7 @@ final class ImportPreparation {
             requireCreatable(proposal, existing, groups.size());
             encoding = source.readInto(input);
         }
-        return new Prepared(input, new ImportReport(input, encoding), splits, proposal);
+        return new Prepared(input, new ImportReport(input, encoding), proposal);
     }
 
     private void requireCreatable(PoolProposal proposal, Map<String, PoolSpec> existing, int groupCount) {

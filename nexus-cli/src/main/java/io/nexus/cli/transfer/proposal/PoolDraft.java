@@ -35,8 +35,6 @@ final class PoolDraft {
 
     final @Nullable KnownPool existing;
     final List<Part> parts = new ArrayList<>();
-    /** The parts of stated names that lie in the existing pool, including those that it cannot take. */
-    final List<Part> claims = new ArrayList<>();
 
     final Map<String, String> metadata = new HashMap<>();
     Shape shape;
@@ -93,7 +91,7 @@ final class PoolDraft {
         return pieces + other.pieces <= piecesMax(span);
     }
 
-    static int piecesMax(AddressRange span) {
+    private static int piecesMax(AddressRange span) {
         return span.first().family() == Family.IPV4 ? IPV4_PIECES_MAX : IPV6_PIECES_MAX;
     }
 
@@ -146,7 +144,7 @@ final class PoolDraft {
         return members.wholePrefixes(shape.length());
     }
 
-    static AddressSet members(KnownPool pool) {
+    private static AddressSet members(KnownPool pool) {
         AddressSet members = new AddressSet();
         parse(pool.spec().getExclusionsList()).gapsIn(pool.addresses()).forEach(members::add);
         return members;
@@ -161,7 +159,7 @@ final class PoolDraft {
         return isStated ? dynamic : dynamic.without(fixed);
     }
 
-    static AddressSet dynamicMembers(KnownPool pool) {
+    private static AddressSet dynamicMembers(KnownPool pool) {
         return members(pool).without(parse(pool.spec().getOnRequestList()));
     }
 
@@ -222,7 +220,7 @@ final class PoolDraft {
     }
 
     /** Sets the range, excludes all but the members, and puts the members that are not dynamic on request. */
-    static void setAddresses(PoolSpec.Builder pool, AddressRange span, AddressSet members, AddressSet dynamic) {
+    private static void setAddresses(PoolSpec.Builder pool, AddressRange span, AddressSet members, AddressSet dynamic) {
         pool.setRange(span.firstToLast()).clearExclusions().clearOnRequest();
         members.gapsIn(span).forEach(gap -> pool.addExclusions(gap.toString()));
         dynamic.gapsIn(span).stream()

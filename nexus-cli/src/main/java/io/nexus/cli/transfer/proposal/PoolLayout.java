@@ -13,10 +13,11 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Divides the parts of one address space among pools. Pools cannot overlap, and only a {@link PoolCut} moves allocations. A part
+ * Divides the parts of one address space among pools. Pools cannot overlap, and an import moves no allocation. A part
  * inside a pool of an earlier import therefore goes to that pool, and any other part joins a neighbour of the same name if it can.
  */
 final class PoolLayout {
@@ -26,7 +27,7 @@ final class PoolLayout {
     private static final int NEAR_BITS = 8;
     private static final int FAR_BITS = 16;
     private static final int WIDE_GAPS_MAX = 256;
-    /** A pool whose id is the name cannot become a group once it is in use, so it grows across up to a /10 of IPv4. */
+    /** A pool whose id is the name cannot become a group, so it grows across up to a /10 of IPv4. */
     private static final int SOLE_POOL_BITS = 22;
 
     private static final int GUESSED_IPV4_BITS_MAX = 12;
@@ -36,6 +37,7 @@ final class PoolLayout {
     private final SpaceNetworks networks;
     private final Map<String, List<String>> groups;
     private final List<Part> unreachable = new ArrayList<>();
+    private final Set<String> acrossSubnets = new TreeSet<>();
 
     /**
      * Starts a layout.
@@ -102,7 +104,6 @@ final class PoolLayout {
     }
 
     private void adopt(PoolDraft draft, Part part) {
-        draft.claims.add(part);
         if (!draft.isStated
                 && (draft.shape.equals(part.shape())
                         || (draft.shape.length() == part.shape().length()
@@ -114,6 +115,8 @@ final class PoolLayout {
         boolean fits = draft.name.equals(part.name()) && draft.shape.equals(part.shape());
         if (!fits) {
             unreachable.add(part);
+        } else if (part.subnet() != null && draft.subnet == null && !draft.span.isInside(part.subnet())) {
+            acrossSubnets.add(draft.id);
         }
         if (fits || part.use() != Use.DYNAMIC) {
             draft.add(part);
@@ -197,5 +200,10 @@ final class PoolLayout {
     /** Returns the binary logarithm of the number of allocations in the prefix that covers a range. */
     private static int bits(AddressRange range, Part.Shape shape) {
         return shape.length() - range.coveringPrefix().length();
+    }
+
+    /** Returns the ids of the earlier pools that contain a range of the file but do not lie inside that range's subnet. */
+    Set<String> acrossSubnets() {
+        return acrossSubnets;
     }
 }

@@ -37,7 +37,6 @@ final class PoolNames {
     private final Map<Key, String> resolved = new HashMap<>();
     private final Set<String> taken = new HashSet<>();
     private final Set<String> givenNames = new HashSet<>();
-    private final Set<String> outgrown = new HashSet<>();
 
     /** The subnet tells apart two networks for which the same name is derived. */
     private record Key(
@@ -148,18 +147,12 @@ final class PoolNames {
             } else if (!directory.has(name) && !wanted.contains(name)) {
                 changes.add(new GroupChange(name, List.of(), wanted));
             } else if (!wanted.equals(List.of(name)) && own.stream().anyMatch(draft -> draft.isStated)) {
-                outgrown.add(name);
                 notes.add("Warning: " + name
                         + " is already the id of one pool, so logins need a pool group to reach all its"
                         + " addresses. Create one with `nexus group create GROUP " + String.join(" ", wanted) + "`.");
             }
         });
         return changes;
-    }
-
-    /** Returns whether {@link #assign} needed the id of this pool for a pool group. */
-    boolean isOutgrown(String id) {
-        return outgrown.contains(id);
     }
 
     private void assignIds(String name, List<PoolDraft> own) {

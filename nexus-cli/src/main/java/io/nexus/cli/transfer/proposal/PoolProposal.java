@@ -10,11 +10,10 @@ import java.util.function.Function;
 /**
  * The pools that a file needs and the cluster lacks. They allocate only the file's dynamic ranges and the addresses of its rows.
  *
- * @param cuts the pools of earlier imports that are in the way; the rest of the proposal assumes that they stay
  * @param notes sentences that say what the operator should check
  */
-public record PoolProposal(List<PoolSpec> pools, PoolChanges changes, List<PoolCut> cuts, List<String> notes) {
-    public static final PoolProposal NONE = new PoolProposal(List.of(), PoolChanges.NONE, List.of(), List.of());
+public record PoolProposal(List<PoolSpec> pools, PoolChanges changes, List<String> notes) {
+    public static final PoolProposal NONE = new PoolProposal(List.of(), PoolChanges.NONE, List.of());
 
     /** Proposes pools for a file that has been read, as if the existing pools were empty. */
     public static PoolProposal of(ImportFile file) {

@@ -37,7 +37,6 @@ final class ProposalBuilder {
     private final PoolChanges changes = new PoolChanges(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     private final Set<String> notes = new LinkedHashSet<>();
     private final PoolNames names;
-    private final List<PoolCut> cuts = new ArrayList<>();
 
     ProposalBuilder(ImportFile file, Function<String, PoolContents> contents) {
         this.file = file;
@@ -59,7 +58,7 @@ final class ProposalBuilder {
                 .anyMatch(space -> !file.directory().hasSpace(space) && !space.equals(KnownPool.DEFAULT_SPACE))) {
             notes.add("To use the pools of an existing address space instead, name it with --space.");
         }
-        return new PoolProposal(pools, changes, cuts, List.copyOf(notes));
+        return new PoolProposal(pools, changes, List.copyOf(notes));
     }
 
     private void plan(String space, List<UncoveredAddress> rows, List<StatedNetwork> facts) {
@@ -111,7 +110,6 @@ final class ProposalBuilder {
                 new PoolLayout(earlier, networks, foreign, file.directory().groups());
         new SpacePlanner(space, networks, rows, names, notes).plan(layout, foreign, blocked);
         changes.groups().addAll(names.assign(layout.drafts()));
-        earlier.forEach(this::addCut);
         Collection<AddressRange> left = WithheldRecord.write(unrecorded, layout.drafts());
         if (!left.isEmpty() && !layout.drafts().isEmpty()) {
             notes.add("Warning: The pools have no room to record that " + examples(left)
@@ -119,15 +117,6 @@ final class ProposalBuilder {
         }
         layout.drafts().forEach(draft -> add(space, draft, blocked, networks));
         describe(layout);
-    }
-
-    private void addCut(PoolDraft draft) {
-        if (draft.existing != null) {
-            PoolCut cut = new PoolCut(draft.existing, draft.claims, PoolDraft.piecesMax(draft.span));
-            if (cut.isNeeded() || names.isOutgrown(draft.id)) {
-                cuts.add(cut);
-            }
-        }
     }
 
     private void add(String space, PoolDraft draft, AddressSet blocked, SpaceNetworks networks) {
@@ -158,8 +147,13 @@ final class ProposalBuilder {
         layout.unreachable().stream()
                 .collect(groupingBy(Part::name, TreeMap::new, mapping(Part::addresses, toList())))
                 .forEach((name, ranges) -> notes.add("Warning: Logins to " + name + " do not reach " + examples(ranges)
-                        + ", because an earlier import put a pool of another name or kind there, which this import cannot split."
+                        + ", because an earlier import put a pool of another name or kind there."
                         + " Delete that pool, and import this file first."));
+        layout.acrossSubnets()
+                .forEach(
+                        id -> notes.add(
+                                "Warning: Pool " + id
+                                        + " of an earlier import reaches beyond a subnet of this file, so it cannot have that subnet's default gateway. Delete that pool, and import this file first."));
         AddressSet guessed = new AddressSet();
         AddressSet fixed = new AddressSet();
         layout.drafts().stream()

@@ -40,12 +40,6 @@ final class IspFiles {
         return RADIPPOOL + "\n" + poolRows();
     }
 
-    /** Returns the pool table as two servers export it. The second has the second range, which may lie between two of another name. */
-    List<String> radippoolInTwoFiles() {
-        String second = poolRows(isp.ranges.get(1));
-        return List.of(radippool().replace(second, ""), RADIPPOOL + "\n" + second);
-    }
-
     /** Returns pg_dump's output for the pool table, the fixed addresses and the accounting. */
     String databaseDump() {
         return "--\n-- PostgreSQL database dump\n--\n" + copy("radacct", radacct()) + copy("radippool", radippool())

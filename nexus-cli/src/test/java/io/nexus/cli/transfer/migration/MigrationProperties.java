@@ -33,41 +33,52 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * An import reproduces the old system, in any order of its files: each customer keeps the address, newcomers get exactly the free
- * addresses, and a Stop frees only a dynamic address. No newcomer gets a released fixed address from outside the ranges.
+ * An import reproduces the old system if the files with the ranges come first: each customer keeps the address, newcomers get exactly
+ * the free addresses, and a Stop frees only a dynamic address.
+ * No newcomer gets a released fixed address from outside the ranges.
  *
  * <p>{@code -Dseed=N} sets the first seed, {@code -Dnexus.seeds=N} their number, and {@code -Dnexus.system=REGEX} selects old systems.
  */
 class MigrationProperties {
-    private record OldSystem(String name, Set<Feature> features, Function<IspFiles, List<String>> files) {}
+    /** @param rangeFiles how many of the files, counted from the first, state the ranges */
+    private record OldSystem(
+            String name, int rangeFiles, Set<Feature> features, Function<IspFiles, List<String>> files) {}
 
     private static final List<OldSystem> SYSTEMS = List.of(
             new OldSystem(
                     "sqlippool",
+                    1,
                     Set.of(NAMES, AAA, ROUTES, BNG, PREFIX_SESSIONS),
                     f -> List.of(f.radippool(), f.users(), f.radacct())),
-            new OldSystem("dump", Set.of(NAMES, AAA, ROUTES, BNG, PREFIX_SESSIONS), f -> List.of(f.databaseDump())),
+            new OldSystem("dump", 1, Set.of(NAMES, AAA, ROUTES, BNG, PREFIX_SESSIONS), f -> List.of(f.databaseDump())),
             new OldSystem(
                     "spreadsheet",
+                    1,
                     Set.of(NAMES, BNG, PREFIX_SESSIONS),
-                    f -> Stream.concat(f.radippoolInTwoFiles().stream(), Stream.of(f.spreadsheet()))
-                            .toList()),
+                    f -> List.of(f.radippool(), f.spreadsheet())),
             new OldSystem(
                     "routeros",
+                    1,
                     Set.of(NAMES, ROUTES, DELEGATED_64),
                     f -> List.of(f.routerOsExport(), f.routerOsSessions())),
             new OldSystem(
-                    "radacct", Set.of(Feature.values()), f -> List.of(f.routerOsBounds(), f.radreply(), f.radacct())),
+                    "radacct",
+                    1,
+                    Set.of(Feature.values()),
+                    f -> List.of(f.routerOsBounds(), f.radreply(), f.radacct())),
             new OldSystem(
                     "accel-ppp",
+                    1,
                     Set.of(NAMES, AAA, ROUTES, PREFIX_SESSIONS, DELEGATED_64),
                     f -> List.of(f.routerOsBounds(), f.users(), f.accelPppSessions())),
             new OldSystem(
                     "user-manager",
+                    1,
                     Set.of(NAMES, AAA, DELEGATED_64),
                     f -> List.of(f.routerOsPools() + f.routerOsProfile(), f.userManager(), f.routerOsSessions())),
-            new OldSystem("kea", Set.of(DELEGATED_64), f -> List.of(f.keaDhcp4(), f.keaDhcp6(), f.keaLeases())),
-            new OldSystem("dhcpd", Set.of(DELEGATED_64), f -> List.of(f.dhcpdConf(), f.dhcpd6Conf(), f.dhcpdLeases())));
+            new OldSystem("kea", 2, Set.of(DELEGATED_64), f -> List.of(f.keaDhcp4(), f.keaDhcp6(), f.keaLeases())),
+            new OldSystem(
+                    "dhcpd", 2, Set.of(DELEGATED_64), f -> List.of(f.dhcpdConf(), f.dhcpd6Conf(), f.dhcpdLeases())));
 
     /** A fresh node keeps the exports short. */
     private static final int ISPS_PER_NODE = 16;
@@ -102,7 +113,8 @@ class MigrationProperties {
         InventedIsp isp = new InventedIsp(random, system.features());
         Migration migration = nextMigration();
         try {
-            importTwice(migration, new ArrayList<>(system.files().apply(new IspFiles(isp))), random);
+            importTwice(
+                    migration, new ArrayList<>(system.files().apply(new IspFiles(isp))), system.rangeFiles(), random);
             checkLogins(migration, isp, system.features(), random);
         } catch (AssertionError | RuntimeException e) {
             throw new AssertionError(
@@ -122,8 +134,9 @@ class MigrationProperties {
         return new Migration(node, nodeDir, index + 1);
     }
 
-    private static void importTwice(Migration migration, List<String> files, Random random) {
-        Collections.shuffle(files, random);
+    private static void importTwice(Migration migration, List<String> files, int rangeFiles, Random random) {
+        Collections.shuffle(files.subList(0, rangeFiles), random);
+        Collections.shuffle(files.subList(rangeFiles, files.size()), random);
         files.forEach(migration::importFile);
         List<String> state = migration.state();
         Collections.shuffle(files, random);

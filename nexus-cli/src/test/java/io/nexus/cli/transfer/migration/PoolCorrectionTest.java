@@ -110,18 +110,18 @@ class PoolCorrectionTest {
         assertThat(migration.fill("homes~")).containsExactly("10.~.0.3");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void rangeInsideAPoolOfAnotherName_isReached(boolean isReversed) {
-        importInOrder(isReversed, pools("name=homes~ ranges=10.~.0.3,10.~.0.9"), pools("name=shops~ ranges=10.~.0.5"));
+    @Test
+    void rangeAroundAPoolOfAnotherName_isReached() {
+        importInOrder(false, pools("name=shops~ ranges=10.~.0.5"), pools("name=homes~ ranges=10.~.0.3,10.~.0.9"));
+
         assertThat(migration.fill("homes~")).containsExactlyInAnyOrder("10.~.0.3", "10.~.0.9");
         assertThat(migration.fill("shops~")).containsExactly("10.~.0.5");
     }
 
     @Test
-    void manySessionsBeforeTheirBounds_reachTheirOwnNames() {
+    void manySessionsAfterTheirBounds_reachTheirOwnNames() {
         importInOrder(
-                false,
+                true,
                 IntStream.range(0, 200)
                         .mapToObj(i ->
                                 "%d,u~-%d,%s,%s,,10.~.0.%d\n".formatted(i + 1, i, Migration.BNG, IspFiles.STARTED, i))
@@ -134,7 +134,7 @@ class PoolCorrectionTest {
     }
 
     @Test
-    void rangeInsideAPoolThatIsInUse_causesAWarning() {
+    void rangeInsideAPoolOfAnotherName_causesAWarning() {
         migration.importFile(pools("name=homes~ ranges=10.~.0.3,10.~.0.9"));
         assertThat(migration.login(new Line("ann~", 1), "homes~")).isEqualTo("10.~.0.3");
         assertThat(migration.importFile(pools("name=shops~ ranges=10.~.0.5")))
@@ -143,7 +143,7 @@ class PoolCorrectionTest {
     }
 
     @Test
-    void sessionThatOnlyTheLeaderSees_undoesTheSplit() {
+    void guessWithTheRangesOfTwoNames_staysOnePool() {
         migration.importFile("subscriber_id,ip,gateway_id\nbob~,10.~.0.2,\nann~,10.~.0.9,192.0.2.~\n");
         assertThat(migration.login(new Line("ann~", 1), "pool-10-~-0-0")).isEqualTo("10.~.0.9");
         assertThat(migration.importFile(pools("name=homes~ ranges=10.~.0.2-10.~.0.3", "name=shops~ ranges=10.~.0.9")))
@@ -153,8 +153,29 @@ class PoolCorrectionTest {
     }
 
     @Test
-    void nameWithFarApartRangesInTwoFiles_becomesAGroupThatCanBeExported() {
-        importInOrder(false, pools("name=homes~ ranges=10.~.0.3"), pools("name=homes~ ranges=100.64.0.3"));
+    void nameWithFarApartRangesInTwoFiles_causesAWarning() {
+        migration.importFile(pools("name=homes~ ranges=10.~.0.3"));
+
+        assertThat(migration.importFile(pools("name=homes~ ranges=100.65.0.3")))
+                .contains("Warning", "nexus group create GROUP");
+    }
+
+    @Test
+    void guessAcrossTwoSubnetsOfOneName_causesAWarning() {
+        migration.importFile("subscriber_id,ip,ttl_seconds\nann~,10.~.0.10,3600\nbob~,10.~.1.10,3600\n");
+
+        assertThat(migration.importFile("""
+                shared-network homes~ {
+                  subnet 10.~.0.0 netmask 255.255.255.0 { range 10.~.0.10; option routers 10.~.0.1; }
+                  subnet 10.~.1.0 netmask 255.255.255.0 { range 10.~.1.10; option routers 10.~.1.1; }
+                }
+                """)).contains("cannot have that subnet's default gateway");
+    }
+
+    @Test
+    void nameWithFarApartRanges_becomesAGroupThatCanBeExported() {
+        migration.importFile(pools("name=homes~ ranges=10.~.0.3,100.64.0.3"));
+
         assertThat(migration.fill("homes~")).containsExactlyInAnyOrder("10.~.0.3", "100.64.0.3");
         assertThat(NodeCommands.of(node.grpc()).ok("export --format csv --pool homes" + isps))
                 .hasLineCount(3);

@@ -48,7 +48,7 @@ public final class SplitFence {
             throw Problem.of(
                             Reason.SEGMENT_RECOVERING,
                             SplitMarks.REFUSAL
-                                    + " If its journal is lost, see docs/reference/import.md#splitting-a-pool.")
+                                    + " If its journal is lost, see docs/reference/import.md#an-interrupted-split.")
                     .exception();
         }
         return pool;

@@ -35,7 +35,7 @@ final class SyncCasesTest {
         node.close();
     }
 
-    /** An import splits a pool only after such a release of each lease, so the BNG's pool ids stay valid. */
+    /** An import of version 0.5.0 splits a pool only after such a release of each lease, so the BNG's pool ids stay valid. */
     @Test
     void conditionalRelease_sparesAnImportedLeaseAfterTheOptIn() {
         node.create(ClaimFixture.Layout.POOL);
