@@ -1,12 +1,19 @@
 package io.nexus.cluster.common;
 
 import io.nexus.statemachine.model.Quoted;
+import java.text.ParsePosition;
 import java.time.DateTimeException;
 import java.time.Instant;
-import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.ResolverStyle;
+import java.time.temporal.ChronoField;
+import java.time.temporal.TemporalAccessor;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -52,12 +59,19 @@ public final class TimeText {
     public static final int LENGTH_MAX = 128;
 
     private static final String EXAMPLE = "2026-03-01T10:00:00Z";
-    private static final int UNIX_SECONDS_DIGITS = 10;
     private static final Pattern NUMBER = Pattern.compile("(@?)(\\d+)(?:[.,](\\d+))?");
     private static final Pattern COMPACT_MINUTES =
             Pattern.compile("(19|2[01])\\d\\d(0[1-9]|1[0-2])([0-2]\\d|3[01])([01]\\d|2[0-3])[0-5]\\d");
     private static final Pattern SMALL_NUMBER = Pattern.compile("(?!0$)\\d{1,4}([.,]\\d+)?");
     private static final Pattern YEAR = Pattern.compile("(19[7-9]|20\\d)\\d");
+
+    /** An import parses millions of times in this form, which {@link CalendarText} reads more slowly. */
+    private static final DateTimeFormatter RFC_3339 = new DateTimeFormatterBuilder()
+            .append(DateTimeFormatter.ISO_LOCAL_DATE_TIME)
+            .optionalStart()
+            .appendOffset("+HH:mm", "Z")
+            .toFormatter(Locale.ROOT)
+            .withResolverStyle(ResolverStyle.STRICT);
 
     private TimeText() {}
 
@@ -121,9 +135,9 @@ public final class TimeText {
             throw malformed(text);
         }
         try {
-            Instant instant = commonForm(text, zone);
+            Instant instant = unixTime(text);
             if (instant == null) {
-                instant = unixTime(text);
+                instant = rfc3339(text, zone);
             }
             return instant != null ? instant : CalendarText.parse(text, zone, order, endOfDay);
         } catch (DateTimeException | NumberFormatException e) {
@@ -146,65 +160,23 @@ public final class TimeText {
         return fraction == null ? 0 : Integer.parseInt((fraction + "000000000").substring(0, 9));
     }
 
-    /**
-     * Parses Unix seconds and RFC 3339 without regular expressions, because an import parses millions of them. Returns
-     * null for any other form.
-     */
-    private static @Nullable Instant commonForm(String text, @Nullable ZoneId zone) {
-        int length = text.length();
-        if (length == UNIX_SECONDS_DIGITS && digitsEnd(text, 0) == length) {
-            return Instant.ofEpochSecond(Long.parseLong(text));
-        }
-        if (!matches(text, 0, "0000-00-00") || !(matches(text, 10, "T00:00:00") || matches(text, 10, " 00:00:00"))) {
+    /** Parses RFC 3339, also as databases write it: with a space for the T, and without an offset. Returns null for any other form. */
+    private static @Nullable Instant rfc3339(String text, @Nullable ZoneId zone) {
+        TemporalAccessor time = read(text.replace(' ', 'T'), RFC_3339).orElse(null);
+        if (time == null) {
             return null;
         }
-        int hour = number(text, 11, 13);
-        int second = number(text, 17, 19);
-        int end = matches(text, 19, ".0") ? digitsEnd(text, 20) : 19;
-        ZoneId effective = end == length ? zone : offset(text, end);
-        if (effective == null || hour == 24 || second == 60) {
-            return null;
-        }
-        LocalDate date = LocalDate.of(number(text, 0, 4), number(text, 5, 7), number(text, 8, 10));
-        int nanos = end == 19 ? 0 : nanos(text.substring(20, end));
-        return resolve(date.atTime(hour, number(text, 14, 16), second, nanos), effective);
+        ZoneId effective = time.isSupported(ChronoField.OFFSET_SECONDS) ? ZoneOffset.from(time) : zone;
+        return effective == null ? null : resolve(LocalDateTime.from(time), effective);
     }
 
-    private static @Nullable ZoneOffset offset(String text, int start) {
-        int length = text.length() - start;
-        char first = text.charAt(start);
-        if (length == 1 && first == 'Z') {
-            return ZoneOffset.UTC;
-        }
-        return (first == '+' || first == '-') && (length == 3 || (length == 6 && matches(text, start + 1, "00:00")))
-                ? ZoneOffset.of(text.substring(start))
-                : null;
-    }
-
-    /** Compares the text at an index with a shape in which {@code 0} stands for any digit. */
-    private static boolean matches(String text, int start, String shape) {
-        if (start + shape.length() > text.length()) {
-            return false;
-        }
-        for (int i = 0; i < shape.length(); i++) {
-            char c = text.charAt(start + i);
-            if (shape.charAt(i) != (c >= '0' && c <= '9' ? '0' : c)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private static int digitsEnd(String text, int start) {
-        int end = start;
-        while (end < text.length() && text.charAt(end) >= '0' && text.charAt(end) <= '9') {
-            end++;
-        }
-        return end;
-    }
-
-    private static int number(String text, int start, int end) {
-        return Integer.parseInt(text, start, end, 10);
+    /** Parses a whole text. Unlike {@link DateTimeFormatter#parse}, it reports a mismatch without the cost of an exception. */
+    static Optional<TemporalAccessor> read(String text, DateTimeFormatter form) {
+        ParsePosition position = new ParsePosition(0);
+        return form.toFormat().parseObject(text, position) instanceof TemporalAccessor fields
+                        && position.getIndex() == text.length()
+                ? Optional.of(fields)
+                : Optional.empty();
     }
 
     /** Parses a number, whose length gives its unit. Returns null for a compact date and for any other text. */
