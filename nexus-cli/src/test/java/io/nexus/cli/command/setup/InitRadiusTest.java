@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -113,7 +114,8 @@ final class InitRadiusTest {
                 StandardOpenOption.APPEND);
         assertThat(cluster.run(2, "init --node n2=192.0.2.2")).contains("secret_file that is missing");
         Files.writeString(cluster.dir.resolve("n1/lab.secret"), "another");
-        Map<Path, String> before = cluster.files();
+        Map<Path, String> before = new HashMap<>(cluster.files());
+        before.remove(cluster.dir.resolve("n1/config.yaml")); // its peer list gains the new nodes
 
         assertThat(cluster.run(2, "init --node n2=192.0.2.2 " + CLIENTS.strip()))
                 .contains("only for a new cluster");
