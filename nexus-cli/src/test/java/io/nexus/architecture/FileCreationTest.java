@@ -21,8 +21,7 @@ class FileCreationTest {
                     + "|(FileOutputStream|FileWriter|PrintWriter|PrintStream)\\.<init>\\((java\\.io\\.File|java\\.lang\\.String)\\b.*)");
 
     /** These write only certificates, settings and the results of benchmarks with generated subscribers. */
-    private static final String PUBLIC_WRITERS =
-            ".*\\.(DurableFile|DirectoryCommand|ProxyTraining|cli\\.(pki|bench|manual)\\..*)";
+    private static final String PUBLIC_WRITERS = ".*\\.(DirectoryCommand|ProxyTraining|cli\\.(pki|bench|manual)\\..*)";
 
     @ArchTest
     static final ArchRule onlyPrivateFilesCreatesFiles = noClasses()

@@ -1,11 +1,11 @@
 package io.nexus.cli.pki;
 
-import io.nexus.cluster.common.DurableFile;
 import io.nexus.server.config.ConfigKey;
 import io.nexus.server.config.ConfigText;
 import io.nexus.server.config.HostPort;
 import io.nexus.server.config.NodeConfig;
 import io.nexus.server.config.RadiusConfig;
+import io.nexus.statemachine.files.DurableFile;
 import io.nexus.statemachine.model.Parsed;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
-import io.nexus.cluster.common.DurableFile;
 import io.nexus.server.config.ConfigText;
 import io.nexus.server.config.RadiusClientsFile;
 import io.nexus.server.config.RadiusConfig;
 import io.nexus.server.config.RadiusFileException;
 import io.nexus.server.radius.transport.codec.AttributeDictionary;
+import io.nexus.statemachine.files.DurableFile;
 import io.nexus.statemachine.model.Parsed;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,7 @@
 package io.nexus.cli.profile;
 
 import io.nexus.cli.common.CommandException;
-import io.nexus.cluster.common.DurableFile;
+import io.nexus.statemachine.files.DurableFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.nexus.cluster.tls;
 
-import io.nexus.cluster.common.DurableFile;
+import io.nexus.statemachine.files.DurableFile;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;

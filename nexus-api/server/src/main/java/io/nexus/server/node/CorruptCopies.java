@@ -1,9 +1,9 @@
 package io.nexus.server.node;
 
-import io.nexus.cluster.common.DurableFile;
 import io.nexus.cluster.common.Warning;
 import io.nexus.cluster.replication.records.RecordSalvage;
 import io.nexus.server.admin.recovery.replay.Directories;
+import io.nexus.statemachine.files.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package io.nexus.server.node;
 
-import io.nexus.cluster.common.DurableFile;
 import io.nexus.cluster.common.FileContent;
 import io.nexus.cluster.common.UnreadableFileException;
 import io.nexus.cluster.membership.identity.DataDirectoryException;
 import io.nexus.statemachine.codec.ChangesCodec;
+import io.nexus.statemachine.files.DurableFile;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.MembershipState;
 import java.io.IOException;

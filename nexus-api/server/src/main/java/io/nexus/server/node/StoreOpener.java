@@ -1,6 +1,5 @@
 package io.nexus.server.node;
 
-import io.nexus.cluster.common.DurableFile;
 import io.nexus.cluster.common.FileContent;
 import io.nexus.cluster.common.UnreadableFileException;
 import io.nexus.cluster.common.concurrent.ShutdownSequence;
@@ -10,6 +9,7 @@ import io.nexus.cluster.membership.identity.NodeIdentity;
 import io.nexus.cluster.raft.FatalHandler;
 import io.nexus.cluster.replication.records.RecordSalvage;
 import io.nexus.server.admin.recovery.replay.Directories;
+import io.nexus.statemachine.files.DurableFile;
 import io.nexus.statemachine.files.PrivateFiles;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.rows.NexusIndexRule;

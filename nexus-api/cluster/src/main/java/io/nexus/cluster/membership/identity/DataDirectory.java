@@ -1,6 +1,6 @@
 package io.nexus.cluster.membership.identity;
 
-import io.nexus.cluster.common.DurableFile;
+import io.nexus.statemachine.files.DurableFile;
 import io.nexus.statemachine.files.PrivateFiles;
 import io.nexus.statemachine.model.AddressChangeValidator;
 import io.nexus.statemachine.model.ClusterPlan;

@@ -1,8 +1,8 @@
 package io.nexus.cluster.membership.identity;
 
-import io.nexus.cluster.common.DurableFile;
 import io.nexus.cluster.common.FileContent;
 import io.nexus.cluster.common.UnreadableFileException;
+import io.nexus.statemachine.files.DurableFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

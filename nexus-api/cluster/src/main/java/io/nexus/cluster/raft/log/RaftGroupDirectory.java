@@ -1,8 +1,8 @@
 package io.nexus.cluster.raft.log;
 
-import io.nexus.cluster.common.DurableFile;
 import io.nexus.cluster.common.FileContent;
 import io.nexus.cluster.common.UnreadableFileException;
+import io.nexus.statemachine.files.DurableFile;
 import io.nexus.statemachine.files.PrivateFiles;
 import io.nexus.statemachine.ratis.GroupIds;
 import java.io.IOException;

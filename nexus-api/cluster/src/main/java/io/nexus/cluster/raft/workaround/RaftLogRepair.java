@@ -1,10 +1,10 @@
 package io.nexus.cluster.raft.workaround;
 
-import io.nexus.cluster.common.DurableFile;
 import io.nexus.cluster.common.FileContent;
 import io.nexus.cluster.common.UnreadableFileException;
 import io.nexus.cluster.raft.log.LogFileScan;
 import io.nexus.cluster.raft.log.LogFileScan.Tail;
+import io.nexus.statemachine.files.DurableFile;
 import io.nexus.statemachine.ratis.StoreAheadFlag;
 import java.io.IOException;
 import java.io.RandomAccessFile;

@@ -1,12 +1,12 @@
 package io.nexus.cluster.replication.records;
 
-import io.nexus.cluster.common.DurableFile;
 import io.nexus.cluster.common.concurrent.Threads;
 import io.nexus.cluster.error.Problem;
 import io.nexus.cluster.error.Problems;
 import io.nexus.crdt.CorruptBytesException;
 import io.nexus.crdt.records.RecordSnapshot;
 import io.nexus.crdt.records.Revision;
+import io.nexus.statemachine.files.DurableFile;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.storage.RecordDisk;
 import io.nexus.statemachine.storage.StorageFailureException;

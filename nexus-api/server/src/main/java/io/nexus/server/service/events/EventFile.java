@@ -1,8 +1,8 @@
 package io.nexus.server.service.events;
 
 import com.google.protobuf.CodedInputStream;
-import io.nexus.cluster.common.DurableFile;
 import io.nexus.cluster.peer.v1.StoredEvent;
+import io.nexus.statemachine.files.DurableFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,10 +1,10 @@
 package io.nexus.server.admin.recovery.replay;
 
-import io.nexus.cluster.common.DurableFile;
 import io.nexus.cluster.common.FileContent;
 import io.nexus.cluster.common.UnreadableFileException;
 import io.nexus.cluster.membership.identity.DataDirectoryException;
 import io.nexus.statemachine.codec.IncarnationCodec;
+import io.nexus.statemachine.files.DurableFile;
 import io.nexus.statemachine.files.PrivateFiles;
 import io.nexus.statemachine.model.Incarnation;
 import java.io.IOException;

@@ -1,6 +1,5 @@
-package io.nexus.cluster.common;
+package io.nexus.statemachine.files;
 
-import io.nexus.statemachine.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
