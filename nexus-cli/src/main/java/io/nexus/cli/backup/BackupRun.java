@@ -15,14 +15,12 @@ import io.nexus.crdt.Position;
 import io.nexus.crdt.PositionCodec;
 import io.nexus.crdt.RowChange;
 import io.nexus.crdt.RowCodec;
+import io.nexus.statemachine.files.DurableFile;
 import io.nexus.statemachine.files.PrivateFiles;
 import io.nexus.statemachine.model.FeatureLevel;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -287,18 +285,11 @@ public final class BackupRun {
     private void publish(Path stagingDir) throws IOException {
         try (Stream<Path> files = Files.list(stagingDir)) {
             for (Path file : files.toList()) {
-                sync(file);
+                DurableFile.sync(file);
             }
         }
-        sync(stagingDir);
-        Files.move(stagingDir, target, StandardCopyOption.ATOMIC_MOVE);
-        sync(Objects.requireNonNull(target.getParent()));
-    }
-
-    private static void sync(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        DurableFile.sync(stagingDir);
+        DurableFile.rename(stagingDir, target);
     }
 
     static void delete(Path directory) throws IOException {

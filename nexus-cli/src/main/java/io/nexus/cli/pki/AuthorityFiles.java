@@ -5,10 +5,10 @@ import io.nexus.cli.common.ExitCode;
 import io.nexus.cluster.tls.CertificateAuthority;
 import io.nexus.cluster.tls.PemFiles;
 import io.nexus.cluster.tls.PemWriter;
+import io.nexus.statemachine.files.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -90,7 +90,7 @@ final class AuthorityFiles {
     /** Makes the next authority the signer. */
     void promoteNext() throws IOException {
         PemWriter.writeKey(previousKey, signer().certifiedKey().key());
-        Files.move(nextKey, key, StandardCopyOption.ATOMIC_MOVE);
+        DurableFile.rename(nextKey, key);
     }
 
     /** Deletes the previous authority's key, and trusts only the signer. */

@@ -5,6 +5,7 @@ import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.Group;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.Reservation;
+import io.nexus.statemachine.files.DurableFile;
 import io.nexus.statemachine.files.PrivateFiles;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -66,12 +67,6 @@ record SplitJournal(Path file) {
 
     void delete() throws IOException {
         Files.delete(file);
-        syncDirectory();
-    }
-
-    private void syncDirectory() throws IOException {
-        try (FileChannel directory = FileChannel.open(file.resolveSibling("."))) {
-            directory.force(true);
-        }
+        DurableFile.sync(file.resolveSibling("."));
     }
 }

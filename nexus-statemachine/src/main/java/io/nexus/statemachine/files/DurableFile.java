@@ -2,13 +2,15 @@ package io.nexus.statemachine.files;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Objects;
 
-/** Replaces small files atomically, so that even a power failure leaves either the old or the new content. */
+/** Replaces, renames and syncs files, so that even a power failure leaves either the old or the new content. */
 public final class DurableFile {
     private DurableFile() {}
 
@@ -46,15 +48,40 @@ public final class DurableFile {
         }
     }
 
-    /** Renames a file or directory within its parent, atomically and durably. */
+    /** Renames a file or directory atomically, and returns once its new name is durable. */
     public static void rename(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-        syncParent(to);
+        sync(Objects.requireNonNull(to.toAbsolutePath().getParent()));
     }
 
-    private static void syncParent(Path file) throws IOException {
-        try (FileChannel directory = FileChannel.open(file.toAbsolutePath().getParent(), StandardOpenOption.READ)) {
-            directory.force(true);
+    /**
+     * Blocks until the file, or the entries of the directory, are durable. Ratis interrupts its threads when a replica
+     * changes its role, which must not look like a failed disk, so this method defers an interrupt until it returns.
+     */
+    public static void sync(Path path) throws IOException {
+        force(path, true);
+    }
+
+    /** Like {@link #sync}, but leaves out the file's timestamps, which would cost a commit of the journal. */
+    public static void syncContent(Path file) throws IOException {
+        force(file, false);
+    }
+
+    private static void force(Path path, boolean metadata) throws IOException {
+        boolean interrupted = false;
+        try {
+            while (true) {
+                try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+                    channel.force(metadata);
+                    return;
+                } catch (ClosedByInterruptException e) {
+                    interrupted |= Thread.interrupted();
+                }
+            }
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 }

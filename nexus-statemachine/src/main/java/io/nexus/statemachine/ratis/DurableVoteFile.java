@@ -1,13 +1,12 @@
 package io.nexus.statemachine.ratis;
 
+import io.nexus.statemachine.files.DurableFile;
 import io.nexus.statemachine.files.PrivateFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -57,10 +56,9 @@ final class DurableVoteFile implements RaftStorageMetadataFile {
         Path temporary = current.resolve("raft-meta.tmp"); // Ratis deletes a leftover file of this name at startup.
         RaftStorageMetadata vote = storage.getMetadataFile().getMetadata();
         write(temporary, vote);
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-        FileSync.sync(current);
-        FileSync.sync(current.resolve(".."));
-        FileSync.sync(current.resolve("../.."));
+        DurableFile.rename(temporary, file);
+        DurableFile.sync(current.resolve(".."));
+        DurableFile.sync(current.resolve("../.."));
         try {
             @SuppressWarnings("unchecked") // Ratis reads the reference only as a RaftStorageMetadataFile.
             AtomicReference<Object> writer = (AtomicReference<Object>) field(field(storage, "metaFile"), "ref");
@@ -103,6 +101,6 @@ final class DurableVoteFile implements RaftStorageMetadataFile {
                 new RandomAccessFile(PrivateFiles.create(file).toFile(), "rw")) {
             out.write((text + "\n".repeat(SECTOR_BYTES - text.length())).getBytes(StandardCharsets.US_ASCII));
         }
-        FileSync.syncContent(file);
+        DurableFile.syncContent(file);
     }
 }

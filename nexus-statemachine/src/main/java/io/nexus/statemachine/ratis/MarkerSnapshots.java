@@ -1,5 +1,6 @@
 package io.nexus.statemachine.ratis;
 
+import io.nexus.statemachine.files.DurableFile;
 import io.nexus.statemachine.files.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Comparator;
 import java.util.List;
@@ -99,11 +99,10 @@ final class MarkerSnapshots implements StateMachineStorage {
         deleteTree(temp);
         PrivateFiles.createDirectories(temp);
         PrivateFiles.write(temp.resolve(MARKER_FILE), (text + "\n").getBytes(StandardCharsets.UTF_8));
-        FileSync.sync(temp.resolve(MARKER_FILE));
-        FileSync.sync(temp);
+        DurableFile.sync(temp.resolve(MARKER_FILE));
+        DurableFile.sync(temp);
         Path marker = markers.resolve(name);
-        Files.move(temp, marker, StandardCopyOption.ATOMIC_MOVE);
-        FileSync.sync(markers);
+        DurableFile.rename(temp, marker);
         latest = new Marker(position, marker).info();
     }
 
@@ -123,13 +122,13 @@ final class MarkerSnapshots implements StateMachineStorage {
     void sync() {
         try {
             for (Marker marker : list(directory())) {
-                FileSync.sync(marker.path().resolve(MARKER_FILE));
-                FileSync.sync(marker.path());
+                DurableFile.sync(marker.path().resolve(MARKER_FILE));
+                DurableFile.sync(marker.path());
             }
-            FileSync.sync(directory());
+            DurableFile.sync(directory());
             Path group = directory().toAbsolutePath().getParent();
             if (group != null) {
-                FileSync.sync(group);
+                DurableFile.sync(group);
             }
         } catch (IOException e) {
             // A concurrent push moved them away, and its markers supersede these.
@@ -218,7 +217,7 @@ final class MarkerSnapshots implements StateMachineStorage {
         for (Path leftover : leftovers) {
             if (list(markers).isEmpty()) {
                 deleteTree(markers);
-                Files.move(leftover, markers, StandardCopyOption.ATOMIC_MOVE);
+                DurableFile.rename(leftover, markers);
             } else {
                 deleteTree(leftover);
             }

@@ -1,5 +1,6 @@
 package io.nexus.statemachine.ratis;
 
+import io.nexus.statemachine.files.DurableFile;
 import io.nexus.statemachine.files.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -37,7 +38,7 @@ public final class StoreAheadFlag {
         }
         try {
             PrivateFiles.create(group.resolve(NAME));
-            FileSync.sync(group);
+            DurableFile.sync(group);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -49,7 +50,7 @@ public final class StoreAheadFlag {
         if (set) {
             synchronized (this) {
                 Files.deleteIfExists(group.resolve(NAME));
-                FileSync.sync(group);
+                DurableFile.sync(group);
                 set = false;
             }
         }

@@ -1,5 +1,6 @@
 package io.nexus.statemachine.ratis;
 
+import io.nexus.statemachine.files.DurableFile;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -91,7 +92,7 @@ public class SyncedLog implements StateMachine.DataApi {
         if (files == null || (known != null && Files.exists(known))) {
             return;
         }
-        FileSync.sync(files);
+        DurableFile.sync(files);
         try (DirectoryStream<Path> open = Files.newDirectoryStream(files, "log_inprogress_*")) {
             open.forEach(file -> durableFile = file);
         }

@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.READ;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.nexus.cluster.peer.v1.DiskMark;
 import io.nexus.cluster.peer.v1.KeptMarks;
+import io.nexus.statemachine.files.DurableFile;
 import io.nexus.statemachine.files.PrivateFiles;
 import io.nexus.statemachine.model.Invariant;
 import java.io.IOException;
@@ -253,9 +254,7 @@ public final class DiskMarks {
             channel.force(false);
         }
         if (isNew) {
-            try (FileChannel directory = FileChannel.open(file.toAbsolutePath().getParent(), READ)) {
-                directory.force(true);
-            }
+            DurableFile.sync(file.toAbsolutePath().resolveSibling("."));
         }
     }
 

@@ -2,14 +2,13 @@ package io.nexus.cluster.raft.log;
 
 import com.google.protobuf.ByteString;
 import io.nexus.cluster.raft.LogEntry;
+import io.nexus.statemachine.files.DurableFile;
 import io.nexus.statemachine.files.PrivateFiles;
 import io.nexus.statemachine.ratis.GroupIds;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -94,11 +93,11 @@ public record RaftLogFiles(Path group) {
             try {
                 Files.createLink(link, source);
             } catch (FileSystemException | UnsupportedOperationException e) {
-                sync(Files.copy(source, link));
+                DurableFile.sync(Files.copy(source, link));
             }
         }
-        sync(current);
-        sync(target);
+        DurableFile.sync(current);
+        DurableFile.sync(target);
     }
 
     private static LogEntry entry(LogEntryProto entry) {
@@ -141,12 +140,6 @@ public record RaftLogFiles(Path group) {
     private static List<Path> children(Path directory) throws IOException {
         try (Stream<Path> children = Files.isDirectory(directory) ? Files.list(directory) : Stream.empty()) {
             return children.toList();
-        }
-    }
-
-    private static void sync(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            channel.force(true);
         }
     }
 }

@@ -1,12 +1,10 @@
 package io.nexus.server.admin.recovery.replay;
 
+import io.nexus.statemachine.files.DurableFile;
 import io.nexus.statemachine.files.PrivateFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -25,13 +23,10 @@ public final class Directories {
     /** Renames a directory to {@code parent/name}, atomically and durably. */
     static void move(Path source, Path parent, String name) throws IOException {
         PrivateFiles.createDirectories(parent);
-        Files.move(source, parent.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+        DurableFile.rename(source, parent.resolve(name));
         // The two directories above may be new as well.
-        for (Path directory : List.of(parent, parent.resolve(".."), parent.resolve("../.."))) {
-            try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-                channel.force(true);
-            }
-        }
+        DurableFile.sync(parent.resolve(".."));
+        DurableFile.sync(parent.resolve("../.."));
     }
 
     /** Does nothing if the directory does not exist. */
