@@ -1,5 +1,6 @@
 package io.nexus.server.config;
 
+import io.nexus.api.client.node.HostAndPort;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -12,24 +13,16 @@ import org.jspecify.annotations.Nullable;
 public record HostPort(String host, int port) {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,252}");
     private static final Pattern IPV6 = Pattern.compile("[0-9A-Fa-f:.]{2,45}");
-    private static final int PORT_MAX = 65_535;
 
     /** Parses {@code host:port}, {@code [ipv6]:port} or {@code :port}. Returns null for anything else. */
     static @Nullable HostPort parse(String text, int portMin) {
-        int colon = text.lastIndexOf(':');
-        if (colon < 0 || !text.substring(colon + 1).matches("[0-9]{1,5}")) {
+        HostAndPort address = HostAndPort.parseBindAddress(text);
+        if (address == null || address.port() < portMin) {
             return null;
         }
-        int port = Integer.parseInt(text.substring(colon + 1));
-        String host = text.substring(0, colon);
-        boolean isValidHost;
-        if (host.startsWith("[") && host.endsWith("]")) {
-            host = host.substring(1, host.length() - 1);
-            isValidHost = isIpv6(host);
-        } else {
-            isValidHost = host.isEmpty() || isName(host);
-        }
-        return isValidHost && port >= portMin && port <= PORT_MAX ? new HostPort(host, port) : null;
+        String host = address.host();
+        boolean isValidHost = text.startsWith("[") ? isIpv6(host) : host.isEmpty() || isName(host);
+        return isValidHost ? new HostPort(host, address.port()) : null;
     }
 
     /** Returns true for a host name or an IP address without brackets. */
@@ -62,6 +55,6 @@ public record HostPort(String host, int port) {
 
     @Override
     public String toString() {
-        return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
+        return new HostAndPort(host, port).toString();
     }
 }

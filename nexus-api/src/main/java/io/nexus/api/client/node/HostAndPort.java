@@ -1,6 +1,8 @@
 package io.nexus.api.client.node;
 
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node's gRPC address.
@@ -8,6 +10,8 @@ import java.util.regex.Pattern;
  * @param host a host name, an IPv4 address, or an IPv6 address without brackets
  */
 public record HostAndPort(String host, int port) {
+    private static final Pattern HOST_AND_PORT =
+            Pattern.compile("(?:\\[(?<bracketed>.+)]|(?<host>[^:\\[\\]]*)):(?<port>[0-9]{1,5})");
     private static final Pattern IPV4 = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}");
 
     /**
@@ -16,26 +20,23 @@ public record HostAndPort(String host, int port) {
      * @throws IllegalArgumentException if the text has neither form or the port is out of range
      */
     public static HostAndPort parse(String text) {
-        int colon = text.lastIndexOf(':');
-        if (colon <= 0 || colon == text.length() - 1) {
-            throw new IllegalArgumentException("'" + text + "' is not HOST:PORT.");
+        HostAndPort address = parseBindAddress(text);
+        if (address == null || address.host.isEmpty() || address.port == 0) {
+            throw new IllegalArgumentException("'" + text
+                    + "' is not HOST:PORT with a host and a port from 1 to 65535. Write an IPv6 address in brackets.");
         }
-        String host = text.substring(0, colon);
-        if (host.startsWith("[") && host.endsWith("]")) {
-            host = host.substring(1, host.length() - 1);
-        } else if (host.indexOf(':') >= 0) {
-            throw new IllegalArgumentException("'" + text + "' is not HOST:PORT. Write an IPv6 address in brackets.");
+        return address;
+    }
+
+    /** Like {@link #parse}, but also accepts an empty host and the port 0, and returns null for any other text. */
+    public static @Nullable HostAndPort parseBindAddress(String text) {
+        Matcher parts = HOST_AND_PORT.matcher(text);
+        if (!parts.matches() || Integer.parseInt(parts.group("port")) > 65_535) {
+            return null;
         }
-        try {
-            int port = Integer.parseInt(text.substring(colon + 1));
-            if (port < 1 || port > 65_535 || host.isEmpty()) {
-                throw new IllegalArgumentException(
-                        "'" + text + "' is not HOST:PORT with a host and a port from 1 to 65535.");
-            }
-            return new HostAndPort(host, port);
-        } catch (NumberFormatException e) {
-            throw new IllegalArgumentException("'" + text + "' is not HOST:PORT with a numeric port.", e);
-        }
+        String bracketed = parts.group("bracketed");
+        return new HostAndPort(
+                bracketed != null ? bracketed : parts.group("host"), Integer.parseInt(parts.group("port")));
     }
 
     /** Returns true if the host is an IP address and needs no DNS lookup. */
