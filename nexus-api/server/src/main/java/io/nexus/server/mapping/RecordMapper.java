@@ -9,6 +9,7 @@ import io.nexus.api.v1.RecordVersion;
 import io.nexus.server.service.record.RecordField;
 import io.nexus.server.service.record.RecordKind;
 import io.nexus.server.service.record.RecordService.Overwritten;
+import io.nexus.server.service.record.RecordService.Page;
 import io.nexus.server.service.record.RecordService.Read;
 import io.nexus.server.service.record.RecordService.Version;
 import io.nexus.server.service.record.RecordService.View;
@@ -41,6 +42,19 @@ public final class RecordMapper {
             map.put((String) pair.getKey(), (String) pair.getValue());
         }
         return map;
+    }
+
+    /** Fills the response to a list request. The first field of every such response has the records. */
+    public static <B extends Message.Builder> B fill(B builder, Page page) {
+        Descriptor type = builder.getDescriptorForType();
+        FieldDescriptor records = type.findFieldByNumber(1);
+        page.views()
+                .forEach(view -> builder.addRepeatedField(
+                        records, fill(builder.newBuilderForField(records), view).build()));
+        builder.setField(descriptor(type, "more"), page.more());
+        builder.setField(descriptor(type, "as_of"), ProtoMapper.asOf(page.asOf()));
+        builder.setField(descriptor(type, "answered_by"), page.answeredBy());
+        return builder;
     }
 
     /** Fills the builder from a read, including its position. Throws if the record does not exist. */

@@ -18,14 +18,10 @@ import io.nexus.api.v1.PutSubscriberRequest;
 import io.nexus.api.v1.RecordServiceGrpc;
 import io.nexus.api.v1.SubscriberConfig;
 import io.nexus.api.v1.SubscriberSession;
-import io.nexus.server.mapping.ProtoMapper;
 import io.nexus.server.mapping.RecordMapper;
 import io.nexus.server.service.record.RecordKind;
 import io.nexus.server.service.record.RecordService;
-import io.nexus.server.service.record.RecordService.Page;
-import io.nexus.server.service.record.RecordService.Read;
-import io.nexus.server.service.record.RecordService.View;
-import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /** Serves {@code nexus.v1.RecordService}. */
 public final class RecordEndpoint extends RecordServiceGrpc.RecordServiceImplBase {
@@ -38,16 +34,12 @@ public final class RecordEndpoint extends RecordServiceGrpc.RecordServiceImplBas
     @Override
     public void putSubscriber(PutSubscriberRequest request, StreamObserver<SubscriberConfig> observer) {
         SubscriberConfig body = request.getSubscriber();
-        put(observer, RecordKind.SUBSCRIBER, body.getId(), body, request.getIfMatch(), RecordEndpoint::subscriber);
+        put(observer, RecordKind.SUBSCRIBER, body.getId(), body, request.getIfMatch());
     }
 
     @Override
     public void getSubscriber(GetRecordRequest request, StreamObserver<SubscriberConfig> observer) {
-        get(
-                observer,
-                RecordKind.SUBSCRIBER,
-                request,
-                read -> RecordMapper.fill(SubscriberConfig.newBuilder(), read).build());
+        get(observer, RecordKind.SUBSCRIBER, request, SubscriberConfig.getDefaultInstance());
     }
 
     @Override
@@ -57,33 +49,18 @@ public final class RecordEndpoint extends RecordServiceGrpc.RecordServiceImplBas
 
     @Override
     public void listSubscribers(ListRecordsRequest request, StreamObserver<ListSubscribersResponse> observer) {
-        list(
-                observer,
-                RecordKind.SUBSCRIBER,
-                request,
-                page -> ListSubscribersResponse.newBuilder()
-                        .addAllSubscribers(page.views().stream()
-                                .map(RecordEndpoint::subscriber)
-                                .toList())
-                        .setMore(page.more())
-                        .setAsOf(ProtoMapper.asOf(page.asOf()))
-                        .setAnsweredBy(page.answeredBy())
-                        .build());
+        list(observer, RecordKind.SUBSCRIBER, request, ListSubscribersResponse.getDefaultInstance());
     }
 
     @Override
     public void putSession(PutSessionRequest request, StreamObserver<SubscriberSession> observer) {
         SubscriberSession body = request.getSession();
-        put(observer, RecordKind.SESSION, body.getId(), body, request.getIfMatch(), RecordEndpoint::session);
+        put(observer, RecordKind.SESSION, body.getId(), body, request.getIfMatch());
     }
 
     @Override
     public void getSession(GetRecordRequest request, StreamObserver<SubscriberSession> observer) {
-        get(
-                observer,
-                RecordKind.SESSION,
-                request,
-                read -> RecordMapper.fill(SubscriberSession.newBuilder(), read).build());
+        get(observer, RecordKind.SESSION, request, SubscriberSession.getDefaultInstance());
     }
 
     @Override
@@ -93,33 +70,18 @@ public final class RecordEndpoint extends RecordServiceGrpc.RecordServiceImplBas
 
     @Override
     public void listSessions(ListRecordsRequest request, StreamObserver<ListSessionsResponse> observer) {
-        list(
-                observer,
-                RecordKind.SESSION,
-                request,
-                page -> ListSessionsResponse.newBuilder()
-                        .addAllSessions(page.views().stream()
-                                .map(RecordEndpoint::session)
-                                .toList())
-                        .setMore(page.more())
-                        .setAsOf(ProtoMapper.asOf(page.asOf()))
-                        .setAnsweredBy(page.answeredBy())
-                        .build());
+        list(observer, RecordKind.SESSION, request, ListSessionsResponse.getDefaultInstance());
     }
 
     @Override
     public void putDevice(PutDeviceRequest request, StreamObserver<Device> observer) {
         Device body = request.getDevice();
-        put(observer, RecordKind.DEVICE, body.getId(), body, request.getIfMatch(), RecordEndpoint::device);
+        put(observer, RecordKind.DEVICE, body.getId(), body, request.getIfMatch());
     }
 
     @Override
     public void getDevice(GetRecordRequest request, StreamObserver<Device> observer) {
-        get(
-                observer,
-                RecordKind.DEVICE,
-                request,
-                read -> RecordMapper.fill(Device.newBuilder(), read).build());
+        get(observer, RecordKind.DEVICE, request, Device.getDefaultInstance());
     }
 
     @Override
@@ -129,18 +91,7 @@ public final class RecordEndpoint extends RecordServiceGrpc.RecordServiceImplBas
 
     @Override
     public void listDevices(ListRecordsRequest request, StreamObserver<ListDevicesResponse> observer) {
-        list(
-                observer,
-                RecordKind.DEVICE,
-                request,
-                page -> ListDevicesResponse.newBuilder()
-                        .addAllDevices(page.views().stream()
-                                .map(RecordEndpoint::device)
-                                .toList())
-                        .setMore(page.more())
-                        .setAsOf(ProtoMapper.asOf(page.asOf()))
-                        .setAnsweredBy(page.answeredBy())
-                        .build());
+        list(observer, RecordKind.DEVICE, request, ListDevicesResponse.getDefaultInstance());
     }
 
     @Override
@@ -155,22 +106,19 @@ public final class RecordEndpoint extends RecordServiceGrpc.RecordServiceImplBas
     }
 
     private <R extends Message> void put(
-            StreamObserver<R> observer,
-            RecordKind kind,
-            String id,
-            Message body,
-            String ifMatch,
-            Function<View, R> message) {
+            StreamObserver<R> observer, RecordKind kind, String id, R body, String ifMatch) {
         UnaryCalls.respond(
                 observer,
                 context -> records.put(kind, id, RecordMapper.fields(kind, body), ifMatch, context),
-                result -> message.apply(result.view()));
+                result -> build(body, record -> RecordMapper.fill(record, result.view())));
     }
 
     private <R extends Message> void get(
-            StreamObserver<R> observer, RecordKind kind, GetRecordRequest request, Function<Read, R> message) {
+            StreamObserver<R> observer, RecordKind kind, GetRecordRequest request, R prototype) {
         UnaryCalls.respond(
-                observer, context -> records.read(kind, request.getId(), request.getAtLeast(), context), message);
+                observer,
+                context -> records.read(kind, request.getId(), request.getAtLeast(), context),
+                read -> build(prototype, record -> RecordMapper.fill(record, read)));
     }
 
     private void delete(StreamObserver<DeleteRecordResponse> observer, RecordKind kind, DeleteRecordRequest request) {
@@ -183,7 +131,7 @@ public final class RecordEndpoint extends RecordServiceGrpc.RecordServiceImplBas
     }
 
     private <R extends Message> void list(
-            StreamObserver<R> observer, RecordKind kind, ListRecordsRequest request, Function<Page, R> message) {
+            StreamObserver<R> observer, RecordKind kind, ListRecordsRequest request, R prototype) {
         UnaryCalls.respond(
                 observer,
                 context -> records.list(
@@ -192,18 +140,11 @@ public final class RecordEndpoint extends RecordServiceGrpc.RecordServiceImplBas
                         request.getAfter(),
                         Integer.toUnsignedLong(request.getLimit()),
                         context),
-                message);
+                page -> build(prototype, response -> RecordMapper.fill(response, page)));
     }
 
-    private static SubscriberConfig subscriber(View view) {
-        return RecordMapper.fill(SubscriberConfig.newBuilder(), view).build();
-    }
-
-    private static SubscriberSession session(View view) {
-        return RecordMapper.fill(SubscriberSession.newBuilder(), view).build();
-    }
-
-    private static Device device(View view) {
-        return RecordMapper.fill(Device.newBuilder(), view).build();
+    @SuppressWarnings("unchecked") // A message's builder builds messages of the same class.
+    private static <R extends Message> R build(R prototype, UnaryOperator<Message.Builder> filler) {
+        return (R) filler.apply(prototype.newBuilderForType()).build();
     }
 }
