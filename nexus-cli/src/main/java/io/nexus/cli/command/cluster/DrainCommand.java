@@ -4,15 +4,11 @@ import io.nexus.api.v1.ClusterServiceGrpc;
 import io.nexus.api.v1.DrainNodeRequest;
 import io.nexus.api.v1.NodeChange;
 import io.nexus.cli.command.option.DurationConverter;
-import io.nexus.cli.command.option.RequestIdOption;
-import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Implements {@code nexus drain}, which marks a node as draining and waits for its leaderships to move. */
@@ -25,19 +21,7 @@ import picocli.CommandLine.Option;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  nexus drain n2", "  nexus drain n2 --undo"})
-public final class DrainCommand implements Callable<Integer> {
-    @Mixin
-    ServerOptions server = new ServerOptions();
-
-    @Mixin
-    RequestIdOption requestId = new RequestIdOption();
-
-    @Mixin
-    NodeArgument target = new NodeArgument();
-
-    @Mixin
-    ForceOption guard = new ForceOption();
-
+public final class DrainCommand extends NodeChangeCommand {
     @Option(names = "--undo", description = "Allow the node to lead again.")
     boolean undo;
 
@@ -51,19 +35,15 @@ public final class DrainCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (undo) {
-            server.warnIgnored("--undo does not wait", "--wait");
-        }
-        String node = target.resolve(server);
-        NodeChange change = ForceOption.sendPatiently(
+        NodeChange change = send(
+                ClusterServiceGrpc.getDrainNodeMethod(),
+                undo,
                 waitSeconds,
-                () -> server.call(client -> client.ask(
-                        ClusterServiceGrpc.getDrainNodeMethod(),
-                        requestId.applyTo(DrainNodeRequest.newBuilder()
-                                .setNode(node)
-                                .setUndo(undo)
-                                .setForce(guard.force)
-                                .build()))));
+                node -> DrainNodeRequest.newBuilder()
+                        .setNode(node)
+                        .setUndo(undo)
+                        .setForce(force)
+                        .build());
         List<String> retained = new ArrayList<>();
         boolean done = undo
                 || new MembershipWait(server).until(waitSeconds, status -> {
@@ -77,13 +57,10 @@ public final class DrainCommand implements Callable<Integer> {
                     "Node " + change.getName()
                             + " is draining but still leads segments. Run `nexus status` to see which.");
         }
-        if (server.json()) {
-            server.show(change);
-        } else {
-            server.print("Node " + change.getName() + " is " + change.getStanding()
-                    + (undo ? ". Its leaderships will return gradually." : describeLeaderships(retained)));
-        }
-        return ExitCode.OK.code();
+        return report(
+                change,
+                " is " + change.getStanding()
+                        + (undo ? ". Its leaderships will return gradually." : describeLeaderships(retained)));
     }
 
     private static String describeLeaderships(List<String> retained) {

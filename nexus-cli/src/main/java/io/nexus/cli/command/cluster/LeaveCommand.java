@@ -4,13 +4,9 @@ import io.nexus.api.v1.ClusterServiceGrpc;
 import io.nexus.api.v1.LeaveNodeRequest;
 import io.nexus.api.v1.NodeChange;
 import io.nexus.cli.command.option.DurationConverter;
-import io.nexus.cli.command.option.RequestIdOption;
-import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Implements {@code nexus leave}, which decommissions a running node and waits until it is no longer a member. */
@@ -22,19 +18,7 @@ import picocli.CommandLine.Option;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  nexus leave n2"})
-public final class LeaveCommand implements Callable<Integer> {
-    @Mixin
-    ServerOptions server = new ServerOptions();
-
-    @Mixin
-    RequestIdOption requestId = new RequestIdOption();
-
-    @Mixin
-    NodeArgument target = new NodeArgument();
-
-    @Mixin
-    ForceOption guard = new ForceOption();
-
+public final class LeaveCommand extends NodeChangeCommand {
     @Option(names = "--undo", description = "Cancel the removal. Replicas that have already moved return.")
     boolean undo;
 
@@ -48,19 +32,15 @@ public final class LeaveCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (undo) {
-            server.warnIgnored("--undo does not wait", "--wait");
-        }
-        String node = target.resolve(server);
-        NodeChange change = ForceOption.sendPatiently(
+        NodeChange change = send(
+                ClusterServiceGrpc.getLeaveNodeMethod(),
+                undo,
                 waitSeconds,
-                () -> server.call(client -> client.ask(
-                        ClusterServiceGrpc.getLeaveNodeMethod(),
-                        requestId.applyTo(LeaveNodeRequest.newBuilder()
-                                .setNode(node)
-                                .setUndo(undo)
-                                .setForce(guard.force)
-                                .build()))));
+                node -> LeaveNodeRequest.newBuilder()
+                        .setNode(node)
+                        .setUndo(undo)
+                        .setForce(force)
+                        .build());
         if (!undo
                 && !new MembershipWait(server)
                         .until(waitSeconds, status -> MembershipWait.hasLeft(status, change.getNodeId()))) {
@@ -69,12 +49,6 @@ public final class LeaveCommand implements Callable<Integer> {
                     "Node " + change.getName()
                             + " has not finished leaving yet. Run `nexus status --watch` to follow it.");
         }
-        if (server.json()) {
-            server.show(change);
-        } else {
-            server.print("Node " + change.getName()
-                    + (undo ? " stays in the cluster." : " has left the cluster and can be stopped."));
-        }
-        return ExitCode.OK.code();
+        return report(change, undo ? " stays in the cluster." : " has left the cluster and can be stopped.");
     }
 }
