@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +24,8 @@ public final class PrometheusText {
     private static final Logger LOG = LoggerFactory.getLogger(PrometheusText.class);
     private static final double[] QUANTILES = {0.5, 0.9, 0.99, 0.999};
     private static final double NANOS_PER_SECOND = 1e9;
+    /** What Prometheus does not allow in a name, such as the dots and dashes in libraries' metric names. */
+    private static final Pattern ILLEGAL_IN_NAME = Pattern.compile("^[0-9]|[^a-zA-Z0-9_:]");
 
     private PrometheusText() {}
 
@@ -107,7 +110,9 @@ public final class PrometheusText {
 
     private static String nameOf(String encoded) {
         int brace = encoded.indexOf('{');
-        return sanitize(brace < 0 ? encoded : encoded.substring(0, brace));
+        return ILLEGAL_IN_NAME
+                .matcher(brace < 0 ? encoded : encoded.substring(0, brace))
+                .replaceAll("_");
     }
 
     private static String labelsOf(String encoded) {
@@ -126,19 +131,6 @@ public final class PrometheusText {
         return metric instanceof Gauge<?> || !(metric instanceof Counting) || metric instanceof Metered
                 ? MetricNames.Type.GAUGE
                 : MetricNames.Type.COUNTER;
-    }
-
-    /** Replaces characters that Prometheus does not allow, such as the dots and dashes in libraries' metric names. */
-    private static String sanitize(String name) {
-        StringBuilder out = new StringBuilder(name);
-        for (int i = 0; i < out.length(); i++) {
-            char c = out.charAt(i);
-            boolean letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_' || c == ':';
-            if (!letter && !(i > 0 && c >= '0' && c <= '9')) {
-                out.setCharAt(i, '_');
-            }
-        }
-        return out.toString();
     }
 
     private record Sample(String labels, double value) {}
