@@ -21,7 +21,7 @@ final class ReleasedSplit {
     final PoolSplit plan;
     private final NexusClient client;
     private final Path receipts;
-    private final SplitRun run;
+    private final SplitCompletion run;
 
     /** Plans one piece for each range. The pool must be the only member of {@code group}. */
     ReleasedSplit(NexusClient client, Path receipts, String id, String group, String... ranges) {
@@ -49,7 +49,7 @@ final class ReleasedSplit {
                 List.of(group(id, ids), group(group, ids)),
                 new PoolRows(allocations, reader.reservations(id)),
                 "split of " + id);
-        run = new SplitRun(client, plan, new ImportReceipts(receipts));
+        run = new SplitCompletion(client, plan, new ImportReceipts(receipts));
     }
 
     private static Group group(String id, List<String> pools) {
@@ -57,7 +57,7 @@ final class ReleasedSplit {
     }
 
     void writeJournal(boolean isStarted) throws IOException {
-        Path file = new PoolSplitter(client, receipts).journal().file();
+        Path file = new InterruptedSplit(client, receipts).journal().file();
         try (DataOutputStream out = new DataOutputStream(Files.newOutputStream(file))) {
             out.writeLong(SplitJournal.MAGIC);
             for (List<? extends Message> list : List.of(
@@ -85,12 +85,12 @@ final class ReleasedSplit {
                 .setSpace(SplitMarks.MARKER)
                 .setCidr("192.0.2.0/30")
                 .setDraining(true)
-                .putMetadata(SplitRun.SPLIT_KEY, plan.id())
+                .putMetadata(SplitCompletion.SPLIT_KEY, plan.id())
                 .putMetadata(SplitMarks.POOL_KEY, source.getId())
                 .putMetadata(SplitMarks.SPACE_KEY, source.getSpace())
                 .putMetadata(SplitMarks.RANGE_KEY, source.getRange())
                 .build());
-        new PoolUpdate(source, SplitRun.draining(source)).apply(client, SplitMarks.REQUEST_ID_PREFIX);
+        new PoolUpdate(source, SplitCompletion.draining(source)).apply(client, SplitMarks.REQUEST_ID_PREFIX);
     }
 
     void emptySource() {
@@ -112,6 +112,6 @@ final class ReleasedSplit {
     }
 
     void createPiece(int index) {
-        run.create(SplitRun.closed(plan.pieces().get(index)));
+        run.create(SplitCompletion.closed(plan.pieces().get(index)));
     }
 }

@@ -16,7 +16,7 @@ import io.nexus.cli.transfer.ImportResult;
 import io.nexus.cli.transfer.ImportRow;
 import io.nexus.cli.transfer.ImportRow.State;
 import io.nexus.cli.transfer.Importer;
-import io.nexus.cli.transfer.PoolSplitter;
+import io.nexus.cli.transfer.InterruptedSplit;
 import io.nexus.cli.transfer.proposal.PoolProposal;
 import io.nexus.cli.transfer.report.ImportReport;
 import io.nexus.cli.transfer.report.PoolAdvice;
@@ -108,14 +108,15 @@ public final class ImportCommand implements Callable<Integer> {
     }
 
     private void finishInterruptedSplit(NexusClient client) throws IOException {
-        PoolSplitter splitter = new PoolSplitter(client, applying.settings().receipts());
-        if (splitter.isInterrupted()) {
+        InterruptedSplit interrupted =
+                new InterruptedSplit(client, applying.settings().receipts());
+        if (interrupted.exists()) {
             if (!applying.apply) {
                 throw new CommandException(
                         ExitCode.REFUSED,
                         "An interrupted import was splitting a pool. Run it again with --apply first.");
             }
-            splitter.resume();
+            interrupted.resume();
         }
     }
 

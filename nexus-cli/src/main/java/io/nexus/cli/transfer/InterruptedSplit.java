@@ -13,17 +13,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Finishes the {@linkplain PoolSplit split} that an import of an earlier version has left in its journal. Blocks. */
-public final class PoolSplitter {
+public final class InterruptedSplit {
     private final NexusClient client;
     private final Path receiptsFile;
 
-    public PoolSplitter(NexusClient client, Path receiptsFile) {
+    public InterruptedSplit(NexusClient client, Path receiptsFile) {
         this.client = client;
         this.receiptsFile = receiptsFile;
     }
 
     /** Returns whether an interrupted import has left a split of this cluster unfinished. */
-    public boolean isInterrupted() {
+    public boolean exists() {
         return Files.exists(journal().file());
     }
 
@@ -36,7 +36,7 @@ public final class PoolSplitter {
                 throw new CommandException(
                         ExitCode.UNAVAILABLE, "Another import is splitting a pool. Try again when it has ended.");
             }
-            SplitRun run = new SplitRun(client, journal.read(), receipts);
+            SplitCompletion run = new SplitCompletion(client, journal.read(), receipts);
             // A split that never started has nothing to finish, and another import may have outdated its rows.
             if (journal.isStarted() || run.ownsMarker()) {
                 run.finish();

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how a split that an earlier version has begun is protected from other clients, and how it is finished. */
-class PoolSplitterTest {
+class InterruptedSplitTest {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     @TempDir
@@ -102,7 +102,7 @@ class PoolSplitterTest {
 
     private void finish(ReleasedSplit split) throws IOException {
         split.writeJournal(true);
-        new PoolSplitter(client, receipts).resume();
+        new InterruptedSplit(client, receipts).resume();
     }
 
     private static List<Allocation> allocations(String pool) {
@@ -217,19 +217,19 @@ class PoolSplitterTest {
         ReleasedSplit split = begin(41);
         split.deleteSource();
         finish(split);
-        PoolSplitter splitter = new PoolSplitter(client, receipts);
+        InterruptedSplit interrupted = new InterruptedSplit(client, receipts);
         client.catalogue().deleteGroup("all41").join();
         client.catalogue().deleteGroup(id).join();
         nexus.ok("release ann --all --pool " + id + "-2");
         nexus.ok("pool delete " + id + "-2");
 
         split.writeJournal(false);
-        splitter.resume();
-        assertThat(splitter.isInterrupted()).isFalse();
+        interrupted.resume();
+        assertThat(interrupted.exists()).isFalse();
         assertThat(new ImportPoolReader(client).specs()).doesNotContainKey(id + "-2");
 
         split.writeJournal(true);
-        splitter.resume();
+        interrupted.resume();
         assertThat(allocations(id + "-2")).hasSize(1);
     }
 
@@ -293,7 +293,7 @@ class PoolSplitterTest {
     void interruptedSplit_losesNoRowAndAdmitsNoNewcomer(int steps) throws IOException {
         String id = "pool-10-" + steps + "-0-0";
         String bounds = importGuess(steps);
-        PoolSplitter splitter = new PoolSplitter(client, receipts);
+        InterruptedSplit interrupted = new InterruptedSplit(client, receipts);
         ImportPoolReader reader = new ImportPoolReader(client);
         ReleasedSplit split = plan(steps);
         split.writeJournal(steps > 1);
@@ -313,7 +313,7 @@ class PoolSplitterTest {
         String report = importFile(ExitCode.OK, " --apply", bounds);
 
         assertThat(report).contains("1 unchanged");
-        assertThat(splitter.isInterrupted()).isFalse();
+        assertThat(interrupted.exists()).isFalse();
         boolean isCommitted = steps >= 3; // Before the deletion of the source, the import undoes the split.
         List<String> pools = isCommitted ? List.of(id + "-1", id + "-2") : List.of(id);
         assertThat(report.contains("Warning: Logins to shops")).as(report).isEqualTo(!isCommitted);

@@ -36,7 +36,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * on request, so no newcomer gets one. The {@linkplain SplitMarks marker} makes the cluster refuse other clients meanwhile.
  * Every method blocks.
  */
-record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
+record SplitCompletion(NexusClient client, PoolSplit split, ImportReceipts receipts) {
     private static final int IN_FLIGHT_MAX = 64;
     static final String SPLIT_KEY = "split";
 
