@@ -20,6 +20,7 @@ import io.nexus.statemachine.allocator.recovery.ClockOffsetHandler;
 import io.nexus.statemachine.allocator.recovery.LearningHandler;
 import io.nexus.statemachine.allocator.recovery.ReclaimHandler;
 import io.nexus.statemachine.allocator.recovery.RecoveryHandler;
+import io.nexus.statemachine.allocator.recovery.ReportEvidence;
 import io.nexus.statemachine.allocator.recovery.RestoreHandler;
 import io.nexus.statemachine.allocator.select.SuspectSelector;
 import io.nexus.statemachine.allocator.session.RuleListener;
@@ -68,6 +69,7 @@ import io.nexus.statemachine.storage.RowUpdate;
 import io.nexus.statemachine.storage.Rows;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -208,7 +210,10 @@ final class BatchDispatcher {
         if (!state.poolsWithLosses.isEmpty()
                 && call.tracksClaims()
                 && (wrapper != null || command instanceof Command.Renew)) {
-            CommandScope.allOf(command).forEach(scope -> learning.beforeCall(pools.get(scope.instance())));
+            CommandScope.allOf(command).stream()
+                    .map(scope -> pools.get(scope.instance()))
+                    .filter(Objects::nonNull)
+                    .forEach(pool -> learning.renewals(pool).beforeCall());
         }
         transaction.setCall(call);
         Outcome outcome = retryHandler.apply(commandId, proposed, inner -> dispatch(commandId, command));
@@ -221,7 +226,7 @@ final class BatchDispatcher {
             if (caller.recordsScope() && !isRelease && !sender.isInferred()) {
                 state.guard.requestedBy(sender.pool(), sender.bng(), caller);
             }
-            learning.onCall(sender);
+            learning.renewals(sender.pool()).afterCall(sender);
             sync.gained().onCall(sender.pool(), sender.bng(), sender.synchronizes());
         }
         if (outcome instanceof Rejected refusal
@@ -323,7 +328,10 @@ final class BatchDispatcher {
             return Accepted.UNCHANGED;
         } else if (command instanceof ExpiryCommand expiryCommand) {
             if (command instanceof ExpiryCommand.RelayHeartbeat relay) {
-                learning.onRelay(relay, pools.get(relay.instance()));
+                PoolState pool = pools.get(relay.instance());
+                if (pool != null) {
+                    learning.reports(pool).onRelay(relay);
+                }
             }
             return state.guard.apply(expiryCommand);
         } else if (command instanceof DedupCommand.Pin pin) {
@@ -419,7 +427,10 @@ final class BatchDispatcher {
 
     private void onPacket(@Nullable PoolState pool, long leaseSeconds, long leaseSecondsMin) {
         if (pool != null) {
-            sync.gained().onPacket(pool, learning.assumedIntervalMillis(leaseSeconds, leaseSecondsMin));
+            sync.gained()
+                    .onPacket(
+                            pool,
+                            ReportEvidence.assumedIntervalMillis(transaction.rules(), leaseSeconds, leaseSecondsMin));
         }
     }
 

@@ -2,9 +2,7 @@ package io.nexus.statemachine.rows;
 
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
-import io.nexus.statemachine.codec.LeaseUsageCodec;
 import io.nexus.statemachine.command.SyncCommand;
-import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.LossCause;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,18 +12,16 @@ import java.util.concurrent.TimeUnit;
  * Value of a LEARNING row: how far a pool has recovered from a <em>loss</em> of writes. Needs feature level 3. The fields
  * are stored in their order, after a version.
  *
- * @param untilMillis the earliest end of the phase; the BNGs may prolong LEARNING. {@link Long#MAX_VALUE} if it has no end.
+ * @param untilMillis the earliest end of the phase, which gives unknown BNGs and sessions time to show themselves. LEARNING also
+ *     lasts until the listed BNGs are done. {@link Long#MAX_VALUE} if it has no end.
  * @param bngs the BNGs with sessions in the pool, newcomers, and those that synchronize; empty after LEARNING
  */
-public record LearningRow(Loss loss, Phase phase, long untilMillis, List<BngProgress> bngs) {
+public record LearningRow(Loss loss, Phase phase, long untilMillis, List<BngWait> bngs) {
     /** The most BNGs that synchronize in one scope, or are opted in at one pool. Below feature level 6, the row follows no more. */
     public static final int BNGS_MAX = 1_024;
 
     /** The most BNGs that the row follows. A pool that reaches the limit may have missed one, so it does not resume by itself. */
     public static final int FOLLOWED_MAX = 4_096;
-
-    /** While WATCHING, this entry dates the first call or request of any BNG. No BNG has its empty id. */
-    public static final Bng FIRST_CALLER = Bng.ofApi("");
 
     private static final long GROWTH_DELAYED_MILLIS = TimeUnit.DAYS.toMillis(7);
 
@@ -85,44 +81,6 @@ public record LearningRow(Loss loss, Phase phase, long untilMillis, List<BngProg
         }
     }
 
-    /**
-     * The period in which a BNG's Interim-Updates have arrived since the loss. The pool needs 1.5 intervals of them.
-     *
-     * @param firstMillis 0 if none has arrived; a pause or an unheard session moves it on
-     * @param lastMillis lags by up to a quarter of the interval, and by 30 seconds at most
-     */
-    public record BngProgress(Bng bng, long intervalMillis, long firstMillis, long lastMillis) {
-        public long neededMillis() {
-            return intervalMillis + intervalMillis / 2;
-        }
-
-        /** True for a BNG that synchronizes. The first time is then that of its latest call, and the last that of its table or a waiver. */
-        public boolean awaitsTable() {
-            return intervalMillis == 0;
-        }
-
-        /**
-         * True for a <em>newcomer</em>: a RADIUS BNG that sends packets to the pool, but has no reporting session in it. The first time is
-         * then that by which its forgotten sessions will have reported.
-         */
-        public boolean isNewcomer() {
-            return !bng.isOnApi() && awaitsTable() && !isDone();
-        }
-
-        public boolean isDone() {
-            return awaitsTable() ? lastMillis != 0 : lastMillis - firstMillis >= neededMillis();
-        }
-
-        /** True if the period has not begun, or has been interrupted. */
-        public boolean isSilent(long nowMillis) {
-            return !isDone()
-                    && (firstMillis == 0
-                            || (awaitsTable()
-                                    ? nowMillis - firstMillis > SyncCommand.OUTAGE_MILLIS
-                                    : nowMillis - lastMillis > neededMillis()));
-        }
-    }
-
     public LearningRow {
         bngs = List.copyOf(bngs);
     }
@@ -131,27 +89,47 @@ public record LearningRow(Loss loss, Phase phase, long untilMillis, List<BngProg
     public boolean awaitsFirstTables(long nowMillis) {
         return phase == Phase.WATCHING
                 && !bngs.isEmpty()
-                && (bngs.stream().allMatch(each -> nowMillis - each.firstMillis < SyncCommand.OUTAGE_MILLIS)
+                && (bngs.stream().allMatch(each -> nowMillis - each.lastCallMillis() < SyncCommand.OUTAGE_MILLIS)
                         || bngs.stream().anyMatch(each -> !each.isDone() && !each.isSilent(nowMillis)));
     }
 
-    /** Returns the BNGs on which LEARNING depends. A newcomer counts only if a listing or a waiver has cut another RADIUS BNG's wait short. */
-    public List<BngProgress> decidingBngs(long nowMillis) {
-        boolean isCutShort = bngs.stream().anyMatch(each -> !each.bng.isOnApi() && each.awaitsTable() && each.isDone());
+    /** Returns the waits on which LEARNING depends. A newcomer counts only if a listing or a waiver has cut another RADIUS BNG's wait short. */
+    public List<BngWait> decidingBngs(long nowMillis) {
+        boolean isCutShort = bngs.stream()
+                .anyMatch(each -> each instanceof BngWait.Done && !each.bng().isOnApi());
         return bngs.stream()
-                .filter(each -> !each.isNewcomer() || (isCutShort && nowMillis < each.firstMillis))
+                .filter(each -> !(each instanceof BngWait.Newcomer newcomer)
+                        || (isCutShort && nowMillis < newcomer.untilMillis()))
                 .toList();
     }
 
     /** Returns the end of LEARNING if all BNGs report from now on. A silent RADIUS BNG needs two intervals, or at most that at level 3. */
     public long expectedEndMillis(long nowMillis) {
         long end = Math.max(nowMillis, untilMillis);
-        for (BngProgress each : decidingBngs(nowMillis)) {
-            long wholeWait = each.bng.isOnApi() ? each.neededMillis() : 2 * each.intervalMillis;
-            end = Math.max(
-                    end, each.isSilent(nowMillis) ? nowMillis + wholeWait : each.firstMillis + each.neededMillis());
+        for (BngWait each : decidingBngs(nowMillis)) {
+            if (each instanceof BngWait.Reports reports) {
+                boolean needsTwoIntervals =
+                        reports.isSilent(nowMillis) && !reports.bng().isOnApi();
+                end = Math.max(
+                        end,
+                        needsTwoIntervals ? nowMillis + 2 * reports.intervalMillis() : reports.doneAtMillis(nowMillis));
+            } else {
+                end = Math.max(
+                        end,
+                        each instanceof BngWait.Newcomer newcomer ? newcomer.untilMillis() : each.lastCallMillis());
+            }
         }
         return end;
+    }
+
+    /** Returns the end of the wait that the operator has asked for. */
+    public long operatorWaitEndMillis() {
+        return loss.endedMillis + loss.waitMillis;
+    }
+
+    /** Returns the end of the waits that no report or table can shorten: the operator's, and that for lost leases. */
+    public long fixedWaitEndMillis() {
+        return Math.max(operatorWaitEndMillis(), loss.leasesEndMillis);
     }
 
     /** True if the pool may have BNGs that the row has no room for. */
@@ -193,10 +171,7 @@ public record LearningRow(Loss loss, Phase phase, long untilMillis, List<BngProg
             out.vint(loss.cause.ordinal());
         }
         out.vint(phase.ordinal()).vint(untilMillis).vint(bngs.size());
-        for (BngProgress each : bngs) {
-            LeaseUsageCodec.writeBng(out, each.bng);
-            out.vint(each.intervalMillis).vint(each.firstMillis).vint(each.lastMillis);
-        }
+        bngs.forEach(each -> each.write(out));
         return out.toByteArray();
     }
 
@@ -224,9 +199,9 @@ public record LearningRow(Loss loss, Phase phase, long untilMillis, List<BngProg
         }
         Phase phase = Phase.values()[in.vint(Phase.values().length - 1)];
         long untilMillis = in.vint();
-        List<BngProgress> bngs = new ArrayList<>();
+        List<BngWait> bngs = new ArrayList<>();
         for (int left = in.vint(FOLLOWED_MAX); left > 0; left--) {
-            bngs.add(new BngProgress(LeaseUsageCodec.readBng(in), in.vint(), in.vint(), in.vint()));
+            bngs.add(BngWait.read(in));
         }
         in.end();
         return new LearningRow(loss, phase, untilMillis, bngs);

@@ -56,7 +56,7 @@ final class LearningDeadline implements Observer {
     /** True if the pool shows that it waits for a silent BNG, and a BNG or proxy has really stopped reporting the pool's addresses. */
     boolean awaitsSilentBng(PoolEntry pool) {
         return cluster.learning(pool).bngs().stream()
-                        .anyMatch(bng -> !bng.isNewcomer() && bng.isSilent(cluster.clocks.timestamp(pool.segment())))
+                        .anyMatch(bng -> bng.isSilent(cluster.clocks.timestamp(pool.segment())))
                 && (run.model().has(Hazard.SECOND_PROXY)
                         || !bngs.get(pool).stream()
                                 .allMatch(bng -> heard.get(pool).isHeardSince(bng, loop.now())));

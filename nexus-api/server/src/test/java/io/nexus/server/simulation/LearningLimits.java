@@ -1,8 +1,8 @@
 package io.nexus.server.simulation;
 
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.rows.BngWait;
 import io.nexus.statemachine.rows.LearningRow;
-import io.nexus.statemachine.rows.LearningRow.BngProgress;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +24,8 @@ record LearningLimits(EventLoop loop, SimulatedCluster cluster, ApiTopology topo
             return null;
         }
         LearningRow row = cluster.learning(pool);
-        List<BngProgress> awaited = row.bngs().stream()
-                .filter(bng -> !bng.isDone() && !bng.awaitsTable())
+        List<BngWait> awaited = row.bngs().stream()
+                .filter(bng -> !bng.isDone() && bng instanceof BngWait.Reports)
                 .toList();
         if (awaited.stream().anyMatch(bng -> !hasSessionIn(pool, bng))) {
             return Exemption.LEARNING_AWAITS_SILENT_BNG;
@@ -45,7 +45,7 @@ record LearningLimits(EventLoop loop, SimulatedCluster cluster, ApiTopology topo
     }
 
     /** True if the BNG has a session in the pool that it renews or reports. */
-    private boolean hasSessionIn(PoolEntry pool, BngProgress awaited) {
+    private boolean hasSessionIn(PoolEntry pool, BngWait awaited) {
         return topology.sessions()
                 .anyMatch(session -> !session.isPermanent()
                         && awaited.bng().isOnApi() == (session.bng.protocol != ApiBng.Protocol.RADIUS)

@@ -8,6 +8,7 @@ import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.BngRow;
+import io.nexus.statemachine.rows.BngWait;
 import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.UnitRow;
 import java.util.List;
@@ -56,7 +57,7 @@ record SyncRecovery(
         LearningRow row = cluster.learning(pool);
         return pool.spec().defaultTtlSeconds() == 0
                 && row.untilMillis() == row.loss().endedMillis() + RECLAIM_MILLIS
-                && row.bngs().stream().allMatch(LearningRow.BngProgress::isDone);
+                && row.bngs().stream().allMatch(BngWait::isDone);
     }
 
     /** Lets the last BNG restart, and the last retry arrive. */

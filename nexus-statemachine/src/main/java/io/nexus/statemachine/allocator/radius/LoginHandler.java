@@ -5,6 +5,7 @@ import static io.nexus.statemachine.allocator.session.Loops.filter;
 
 import io.nexus.statemachine.allocator.lease.BngReleaseHandler;
 import io.nexus.statemachine.allocator.recovery.LearningHandler;
+import io.nexus.statemachine.allocator.recovery.ReportEvidence;
 import io.nexus.statemachine.allocator.replay.RulesByLevel;
 import io.nexus.statemachine.allocator.select.SuspectSelector;
 import io.nexus.statemachine.allocator.session.DisplacedSessions;
@@ -112,11 +113,13 @@ public final class LoginHandler {
                 pool -> transaction.tables().onPacket(pool, command.attempt().bng()));
         targets.forEach(pool ->
                 new FailoverHandler(transaction).onLogin(pool, command.attempt().bng()));
-        targets.forEach(pool -> learning.onPacket(
-                pool,
-                command.attempt().bng(),
-                command.attempt().leaseSeconds(),
-                command.attempt().binding().leaseSecondsMin()));
+        targets.forEach(pool -> learning.reports(pool)
+                .onPacket(
+                        command.attempt().bng(),
+                        ReportEvidence.assumedIntervalMillis(
+                                transaction.rules(),
+                                command.attempt().leaseSeconds(),
+                                command.attempt().binding().leaseSecondsMin())));
         Rejected rejection = rejection(decision, holder.subscriber());
         rejection = rejection != null ? rejection : checkVerified(rows, holder, decision, rules);
         if (rejection != null) {

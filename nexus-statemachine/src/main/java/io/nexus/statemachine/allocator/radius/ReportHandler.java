@@ -5,6 +5,7 @@ import io.nexus.statemachine.allocator.lease.BngReleaseHandler;
 import io.nexus.statemachine.allocator.lease.RenewHandler;
 import io.nexus.statemachine.allocator.lease.RequestedLease;
 import io.nexus.statemachine.allocator.recovery.LearningHandler;
+import io.nexus.statemachine.allocator.recovery.ReportEvidence;
 import io.nexus.statemachine.allocator.session.AccountingRule;
 import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.allocator.session.ReportMatcher.Reference;
@@ -126,7 +127,11 @@ public final class ReportHandler {
         }
         if (!candidates.references.isEmpty()) {
             transaction.tables().onPacket(pool, report.bng());
-            context.learning.onPacket(pool, report.bng(), input.command.leaseSeconds(), 0);
+            context.learning
+                    .reports(pool)
+                    .onPacket(
+                            report.bng(),
+                            ReportEvidence.assumedIntervalMillis(transaction.rules(), input.command.leaseSeconds(), 0));
         }
         long verifiedBefore = verifiedLeases();
         candidates.references.forEach((unit, reference) -> applyToUnit(commandId, unit, reference));
@@ -136,12 +141,13 @@ public final class ReportHandler {
         // A report without a lease here has no measured interval, so a long one would always look like a pause.
         boolean isUnrelated = transaction.rules().learnsOnlyFromReports() && matches.isEmpty() && input.named.isEmpty();
         if (timing != null && timing.isUpdate() && !isUnrelated) {
-            context.learning.onUpdate(
-                    pool,
-                    report.bng(),
-                    input.timer.sentAtMillis(),
-                    heartbeat == null ? 0 : heartbeat.intervalMillis(),
-                    verifiedLeases() > verifiedBefore && !forgotten.beganAfterLoss());
+            context.learning
+                    .reports(pool)
+                    .onUpdate(
+                            report.bng(),
+                            input.timer.sentAtMillis(),
+                            heartbeat == null ? 0 : heartbeat.intervalMillis(),
+                            verifiedLeases() > verifiedBefore && !forgotten.beganAfterLoss());
         }
         return new Outcome.Reported(
                 matches, conflicts.found(), mayBeLate || (input.hasStopped && matches.isEmpty()), rejection, heartbeat);

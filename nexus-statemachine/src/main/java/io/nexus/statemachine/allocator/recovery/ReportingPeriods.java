@@ -3,8 +3,8 @@ package io.nexus.statemachine.allocator.recovery;
 import io.nexus.statemachine.allocator.session.ReportInterval;
 import io.nexus.statemachine.allocator.session.SegmentRules;
 import io.nexus.statemachine.allocator.session.SessionLiveness;
-import io.nexus.statemachine.command.SyncCommand;
-import io.nexus.statemachine.rows.LearningRow.BngProgress;
+import io.nexus.statemachine.rows.BngWait;
+import io.nexus.statemachine.rows.BngWait.Reports;
 import java.util.function.LongSupplier;
 
 /**
@@ -36,23 +36,22 @@ record ReportingPeriods(SegmentRules rules, long outageEndedMillis) {
      * @param measuredMillis the time since the session's previous report, if it was on time; otherwise 0
      * @param isUnheard the pool had not heard the session since the loss
      */
-    BngProgress afterReport(
-            BngProgress before, long atMillis, long measuredMillis, boolean isUnheard, LongSupplier leases) {
+    Reports afterReport(Reports before, long atMillis, long measuredMillis, boolean isUnheard, LongSupplier leases) {
         long interval = ReportInterval.exceeds(measuredMillis, before.intervalMillis())
                 ? measuredMillis
                 : before.intervalMillis();
         long jitter = interval / JITTER_DIVISOR;
-        BngProgress known = new BngProgress(before.bng(), interval, before.firstMillis(), before.lastMillis());
+        Reports known = new Reports(before.bng(), interval, before.firstMillis(), before.lastMillis());
         boolean endsPause =
                 isStrict(known) && atMillis - known.lastMillis() > Math.max(interval, measuredMillis) + jitter;
         if (known.isSilent(atMillis) || (!known.isDone() && (endsPause || known.firstMillis() < outageEndedMillis))) {
-            return new BngProgress(known.bng(), interval, atMillis, atMillis);
+            return new Reports(known.bng(), interval, atMillis, atMillis);
         }
         long firstForOneMore = atMillis + interval - known.neededMillis();
         if (isUnheard && isStrict(known) && firstForOneMore > known.firstMillis() + jitter) {
-            return new BngProgress(known.bng(), interval, firstForOneMore, Math.max(atMillis, known.lastMillis()));
+            return new Reports(known.bng(), interval, firstForOneMore, Math.max(atMillis, known.lastMillis()));
         }
-        BngProgress next = new BngProgress(known.bng(), interval, known.firstMillis(), atMillis);
+        Reports next = new Reports(known.bng(), interval, known.firstMillis(), atMillis);
         // With few sessions, a stored end that lags would make the gap to the next report look like a pause.
         long lagMillis = Math.min(
                 isStrict(known) && leases.getAsLong() <= BUSY_LEASES ? jitter / 4 : interval / 4, LAG_MILLIS_MAX);
@@ -64,7 +63,7 @@ record ReportingPeriods(SegmentRules rules, long outageEndedMillis) {
      *
      * @param leases counts the BNG's leases in the pool
      */
-    long earliestEnd(BngProgress before, BngProgress after, long atMillis, LongSupplier leases) {
+    long earliestEnd(Reports before, Reports after, long atMillis, LongSupplier leases) {
         if (isStrict(after) && after.firstMillis() == atMillis) {
             return atMillis + 2 * after.intervalMillis();
         }
@@ -84,29 +83,21 @@ record ReportingPeriods(SegmentRules rules, long outageEndedMillis) {
      * Returns a period that cannot end before a lease time, or two intervals, after the loss. The BNG may be cut off while its
      * standby renews without an id, and its lost leases are valid until then.
      */
-    static BngProgress outlastingLostLeases(BngProgress period, long lossEndedMillis) {
+    static Reports outlastingLostLeases(Reports period, long lossEndedMillis) {
         long earliest = lostLeasesEndMillis(period, lossEndedMillis) - period.neededMillis();
         long first = Math.max(period.firstMillis(), Math.min(earliest, period.lastMillis()));
-        return new BngProgress(period.bng(), period.intervalMillis(), first, period.lastMillis());
+        return new Reports(period.bng(), period.intervalMillis(), first, period.lastMillis());
     }
 
     /** Returns when the lost leases of a BNG on the API have expired. Its interval is half a lease time. */
-    static long lostLeasesEndMillis(BngProgress period, long lossEndedMillis) {
-        return lossEndedMillis + 2 * period.intervalMillis();
-    }
-
-    /** Returns the time up to which this BNG's reports or calls can have prolonged the wait. */
-    static long latestEnd(BngProgress period) {
-        return period.isNewcomer()
-                ? 0
-                : period.firstMillis()
-                        + Math.max(SyncCommand.OUTAGE_MILLIS, SessionLiveness.evidenceMillis(period.intervalMillis()));
+    static long lostLeasesEndMillis(BngWait wait, long lossEndedMillis) {
+        return lossEndedMillis + 2 * wait.intervalMillis();
     }
 
     /** Without the strict rules, one interval of reports will do if the BNG then sends nothing for another. */
-    boolean isComplete(BngProgress period, long nowMillis) {
-        return period.isDone()
-                || (!period.awaitsTable()
+    boolean isComplete(BngWait wait, long nowMillis) {
+        return wait.isDone()
+                || (wait instanceof Reports period
                         && !isStrict(period)
                         && period.lastMillis() - period.firstMillis() >= period.intervalMillis()
                         && nowMillis - period.firstMillis() > 2 * period.intervalMillis()
@@ -114,7 +105,7 @@ record ReportingPeriods(SegmentRules rules, long outageEndedMillis) {
     }
 
     /** A BNG on the API repeats a failed renewal at once, whereas a lost report is replaced only by the next one. */
-    private boolean isStrict(BngProgress period) {
+    private boolean isStrict(Reports period) {
         return rules.learnsOnlyFromReports() && !period.bng().isOnApi();
     }
 }

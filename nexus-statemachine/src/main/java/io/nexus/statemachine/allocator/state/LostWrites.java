@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tells which rows of one pool are trustworthy after a restore or a forced recovery. A row is <em>unverified</em> if a lost
  * write may have replaced it: ann's restored lease may have ended, and bob may have her address now. A report or a renewal
- * since the loss verifies a lease. {@code LearningHandler} changes the phases. Single-threaded.
+ * since the loss verifies a lease. {@code LearningPhases} changes the phases. Single-threaded.
  */
 public final class LostWrites {
     private static final LearningRow NONE =
@@ -49,6 +49,11 @@ public final class LostWrites {
 
     public boolean isLearning() {
         return row.phase() == Phase.LEARNING;
+    }
+
+    /** True while the pool is WATCHING or LEARNING. */
+    public boolean collectsEvidence() {
+        return row.phase() == Phase.WATCHING || isLearning();
     }
 
     /** True while the pool takes its free addresses in an order that the lost writes did not use. */

@@ -1,11 +1,8 @@
 package io.nexus.statemachine.allocator.state;
 
-import static io.nexus.statemachine.allocator.session.Loops.any;
-
 import io.nexus.statemachine.command.PoolRanges;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.rows.AwaitedTablesRow;
-import io.nexus.statemachine.rows.LearningRow;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -122,10 +119,7 @@ public final class SyncPoolIndex {
     }
 
     private static boolean waits(PoolState pool) {
-        LearningRow learning = pool.lostWrites().row();
-        return learning.phase().compareTo(LearningRow.Phase.LEARNING) <= 0
-                || any(learning.bngs(), bng -> bng.awaitsTable() && !bng.isDone())
-                || !pool.awaitedTables().equals(AwaitedTablesRow.NONE);
+        return pool.lostWrites().collectsEvidence() || !pool.awaitedTables().equals(AwaitedTablesRow.NONE);
     }
 
     private static RoaringBitmap select(Iterable<PoolState> pools, Predicate<PoolState> test) {

@@ -65,7 +65,7 @@ record ListingHandler(SyncHandler.Context context, LearningHandler learning, Poo
             case SCAN_WAITING -> {
                 return page(pool.waits().units(), this::waiting);
             }
-            case STOP_AWAITING -> learning.onListing(pool, bng -> ListingMark.isCalled(bng, step.label()));
+            case STOP_AWAITING -> learning.tables(pool).onListing(bng -> ListingMark.isCalled(bng, step.label()));
             case COUNT_TABLE -> tables.count(pool, step.label(), begunMillis);
             case SKIP_TABLE -> tables.skip(pool, step.label(), begunMillis, this::hasReportedSince);
             default -> {

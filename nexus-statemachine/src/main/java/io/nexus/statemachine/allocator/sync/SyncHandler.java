@@ -150,9 +150,9 @@ public final class SyncHandler {
                 && !Namesakes.of(row.key(), List.of()).isForeign(pool, transaction.rules());
         boolean synchronizes = caller.synchronizes() || pool.bngs().claims().synchronizes(gateway) || hasCalled;
         if (synchronizes) {
-            learning.onSync(pool, gateway, true);
+            learning.tables(pool).onSync(gateway, true);
         } else {
-            learning.onRequest(pool);
+            learning.renewals(pool).onRequest();
         }
         return synchronizes;
     }
@@ -218,7 +218,7 @@ public final class SyncHandler {
             if (pool == null) {
                 return Rejections.unknownPool(waive.instance());
             }
-            boolean wasLearning = learning.stopAwaiting(pool, bng -> bng.hasLabel(waive.bng()));
+            boolean wasLearning = learning.tables(pool).stopAwaiting(bng -> bng.hasLabel(waive.bng()));
             boolean hadGained = parts.awaited.stopAwaiting(
                     pool, each -> each.bng().gateway().equals(waive.bng()));
             boolean wasShared = forgetSilentScopes(pool, waive.bng());
@@ -280,7 +280,7 @@ public final class SyncHandler {
         List<PoolState> own = filter(pools, pool -> !namesakes.isForeign(pool, transaction.rules()));
         own.forEach(pool -> transaction.guard().called(pool, Bng.ofApi(call.gateway()), 0));
         for (PoolState pool : filter(pools, pool -> !namesakes.isRenewedByOther(pool, transaction.rules()))) {
-            learning.onSync(pool, call.gateway(), pool.bngs().claims().synchronizes(call.gateway()));
+            learning.tables(pool).onSync(call.gateway(), pool.bngs().claims().synchronizes(call.gateway()));
         }
         boolean isSweeping = !receiver.sweep();
         SyncRow row = rows.get(key);
@@ -362,7 +362,7 @@ public final class SyncHandler {
         List<PoolState> further = filter(pools, pool -> !row.checks().pools().contains(pool.instance()));
         for (PoolState pool : further) {
             if (any(namesakes.others(), other -> other.checks().pools().contains(pool.instance()))) {
-                learning.awaitAgain(pool, row.key().gateway());
+                learning.tables(pool).awaitAgain(row.key().gateway());
             }
         }
         SyncRow next = row.with(row.checks().reaching(instancesOf(pools)));
@@ -378,10 +378,10 @@ public final class SyncHandler {
      */
     private void stopAwaitingIfTaught(PoolState pool, SyncRow row, Namesakes namesakes) {
         String gateway = row.key().gateway();
-        if (learning.awaitsTable(pool, gateway)
+        if (learning.tables(pool).awaits(gateway)
                 && TableSchedule.hasTaught(row, pool)
                 && all(namesakes.rivalsAt(pool.instance(), now), rival -> TableSchedule.hasTaught(rival, pool))) {
-            learning.stopAwaiting(pool, Bng.ofApi(gateway)::equals);
+            learning.tables(pool).stopAwaiting(Bng.ofApi(gateway)::equals);
         }
     }
 

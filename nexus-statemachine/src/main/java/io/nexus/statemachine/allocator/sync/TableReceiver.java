@@ -178,7 +178,7 @@ final class TableReceiver {
         long wantedAt = covered.size() < pools.size() ? transaction.clockMillis() : row.wantedAtMillis();
         if (!transaction.rules().checksTables()) {
             rows.close(new SyncRow(key, row.caller(), wantedAt, swept, swept, row.checks()), Phase.DONE);
-            covered.forEach(pool -> parts.learning().stopAwaiting(pool, Bng.ofApi(key.gateway())::equals));
+            covered.forEach(pool -> parts.learning().tables(pool).stopAwaiting(Bng.ofApi(key.gateway())::equals));
             return;
         }
         Table table = swept.with(swept.content()

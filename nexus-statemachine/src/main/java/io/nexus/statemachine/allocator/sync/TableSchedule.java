@@ -100,7 +100,7 @@ record TableSchedule(SyncRows rows, LearningHandler learning, SegmentRules rules
                         pools,
                         pool -> AwaitedTables.awaits(pool, row.key().gateway())
                                 || GainedAddresses.needsTable(pool, row)
-                                || (learning.awaitsTable(pool, row.key().gateway()) && !hasTaught(row, pool)));
+                                || (learning.tables(pool).awaits(row.key().gateway()) && !hasTaught(row, pool)));
     }
 
     /**

@@ -10,6 +10,7 @@ import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.BngRow;
+import io.nexus.statemachine.rows.BngWait;
 import io.nexus.statemachine.rows.LearningRow;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -63,8 +64,7 @@ public final class BngSurvey {
                     || (value.requestedMillis() == SyncCommand.OUTAGE_MILLIS
                             && learning != null
                             && learning.bngs().stream()
-                                    .anyMatch(each ->
-                                            each.bng().equals(value.bng()) && each.awaitsTable() && !each.isDone()));
+                                    .anyMatch(each -> each.bng().equals(value.bng()) && each instanceof BngWait.Table));
         }
 
         boolean isOnApi() {

@@ -13,8 +13,8 @@ import io.nexus.server.service.directory.PoolDirectory;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.rows.BngWait;
 import io.nexus.statemachine.rows.LearningRow;
-import io.nexus.statemachine.rows.LearningRow.BngProgress;
 import io.nexus.statemachine.rows.LearningRow.Phase;
 import io.nexus.statemachine.rows.OptInRow;
 import java.time.Instant;
@@ -59,7 +59,7 @@ public final class LearningStatus {
                 .setExpectedEnd(row.untilMillis() == Long.MAX_VALUE ? 0 : endMillis / 1_000)
                 .setLossEndedMs(row.loss().endedMillis())
                 .setBngs((int) row.decidingBngs(nowMillis).stream()
-                        .filter(each -> !each.bng().equals(LearningRow.FIRST_CALLER))
+                        .filter(each -> !(each instanceof BngWait.FirstCall))
                         .count())
                 .setAwaitedBngs(awaited.size());
         if (scope.isUnlimited()) {
@@ -131,21 +131,23 @@ public final class LearningStatus {
      */
     public static List<Bng> bngsWithoutCalls(LearningRow row, long nowMillis) {
         return row.bngs().stream()
-                .filter(each -> each.bng().isOnApi() && each.awaitsTable() && !each.isDone())
-                .filter(each -> nowMillis - Math.max(row.loss().endedMillis(), each.firstMillis()) > SILENCE_MILLIS)
-                .map(BngProgress::bng)
+                .filter(each -> each instanceof BngWait.Table)
+                .filter(each -> nowMillis - Math.max(row.loss().endedMillis(), each.lastCallMillis()) > SILENCE_MILLIS)
+                .map(BngWait::bng)
                 .toList();
     }
 
-    private static AwaitedBng awaited(BngProgress progress, long nowMillis) {
-        Bng bng = progress.bng();
-        boolean isSilent = progress.isSilent(nowMillis);
-        long reportedMillis = isSilent ? 0 : progress.lastMillis() - progress.firstMillis();
+    private static AwaitedBng awaited(BngWait wait, long nowMillis) {
+        Bng bng = wait.bng();
+        boolean isSilent = wait.isSilent(nowMillis);
         return AwaitedBng.newBuilder()
                 .setName(bng.isAnonymous() ? bng.source() : bng.describe())
                 .setSilent(isSilent)
-                .setAwaitsTable(progress.awaitsTable())
-                .setPercent(progress.awaitsTable() ? 0 : (int) (100 * reportedMillis / progress.neededMillis()))
+                .setAwaitsTable(!(wait instanceof BngWait.Reports))
+                .setPercent(
+                        wait instanceof BngWait.Reports period && !isSilent
+                                ? (int) (100 * (period.lastMillis() - period.firstMillis()) / period.neededMillis())
+                                : 0)
                 .build();
     }
 

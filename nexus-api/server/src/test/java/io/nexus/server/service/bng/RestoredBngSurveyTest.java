@@ -8,8 +8,8 @@ import io.nexus.statemachine.model.LossCause;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.BngPaths;
 import io.nexus.statemachine.rows.BngRow;
+import io.nexus.statemachine.rows.BngWait;
 import io.nexus.statemachine.rows.LearningRow;
-import io.nexus.statemachine.rows.LearningRow.BngProgress;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -24,16 +24,16 @@ final class RestoredBngSurveyTest {
 
     @Test
     void awaitedTable_showsThatTheBngSynchronizes() {
-        assertThat(synchronizes(0, new BngProgress(BNG, 0, 0, 0))).isTrue();
+        assertThat(synchronizes(0, new BngWait.Table(BNG, 0))).isTrue();
     }
 
     @Test
     void oneMinuteLease_isNoEvidence_evenAfterAWaiver() {
-        assertThat(synchronizes(0, new BngProgress(BNG, 30_000, 0, 0))).isFalse();
-        assertThat(synchronizes(0, new BngProgress(BNG, 0, 0, 1))).isFalse();
+        assertThat(synchronizes(0, new BngWait.Reports(BNG, 30_000, 0, 0))).isFalse();
+        assertThat(synchronizes(0, new BngWait.Done(BNG, 0, 1))).isFalse();
     }
 
-    private static boolean synchronizes(long kept, BngProgress... awaited) {
+    private static boolean synchronizes(long kept, BngWait... awaited) {
         PoolEntry pool = null; // a survey without callers does not read it
         BngRow row = new BngRow(BNG, null, 1, 0, 0, 30_000, 0, new BngRow.Heard(0, 0, 0, 0), BngPaths.NONE)
                 .with(new BngRow.OnApi(kept, List.of(), false));

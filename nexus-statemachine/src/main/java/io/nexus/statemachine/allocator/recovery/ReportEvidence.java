@@ -1,0 +1,193 @@
+package io.nexus.statemachine.allocator.recovery;
+
+import static io.nexus.statemachine.allocator.session.Loops.all;
+import static io.nexus.statemachine.allocator.session.Loops.any;
+
+import io.nexus.statemachine.allocator.session.ReportInterval;
+import io.nexus.statemachine.allocator.session.SegmentRules;
+import io.nexus.statemachine.allocator.session.SessionLiveness;
+import io.nexus.statemachine.allocator.state.LostWrites;
+import io.nexus.statemachine.allocator.state.PoolState;
+import io.nexus.statemachine.command.ExpiryCommand;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.rows.BngRow;
+import io.nexus.statemachine.rows.BngWait;
+import io.nexus.statemachine.rows.BngWait.Newcomer;
+import io.nexus.statemachine.rows.BngWait.Reports;
+import io.nexus.statemachine.rows.LearningRow;
+import io.nexus.statemachine.rows.LearningRow.Phase;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/** What a pool that has lost writes learns from RADIUS packets, and from the intervals between them. Lives for one batch. */
+public final class ReportEvidence {
+    private static final long MINUTE_MILLIS = TimeUnit.MINUTES.toMillis(1);
+
+    private final LearningPhases phases;
+
+    ReportEvidence(LearningPhases phases) {
+        this.phases = phases;
+    }
+
+    /**
+     * Notes a login or report. The first one shows that RADIUS uses the pool, so the pool learns for 2.5 intervals, in which the sessions
+     * that it has lost will report.
+     *
+     * @param intervalMillis see {@link #assumedIntervalMillis}
+     */
+    public void onPacket(Bng bng, long intervalMillis) {
+        if (!phases.pool().lostWrites().collectsEvidence()) {
+            return;
+        }
+        LearningRow row = phases.row();
+        long reportedByMillis = phases.now() + SessionLiveness.evidenceMillis(intervalMillis);
+        // The added millisecond takes the row's time past the fixed wait, which records that a packet has come.
+        if (row.phase() == Phase.WATCHING) {
+            phases.learnUntil(Math.max(row.operatorWaitEndMillis() + 1, reportedByMillis), row.bngs());
+        } else if (hasHadNoPacket()) {
+            phases.learnUntil(Math.max(row.untilMillis() + 1, reportedByMillis), row.bngs());
+        }
+        if (phases.transaction().rules().learnsOnlyFromReports()
+                && !bng.isOnApi()
+                && hasRoomForNewcomer()
+                && !any(row.bngs(), each -> AwaitedBngs.isSameRadiusBng(each.bng(), bng))) {
+            phases.setBngs(AwaitedBngs.plus(phases.row().bngs(), new Newcomer(bng, reportedByMillis)));
+        }
+    }
+
+    /**
+     * True if a learning pool has only its fixed wait so far. An outage can prolong a wait for lost leases, so the row's time then shows
+     * nothing. An earlier packet would have left a newcomer instead, provided that the row has room for one.
+     */
+    private boolean hasHadNoPacket() {
+        LearningRow row = phases.row();
+        return phases.bngs().areAllOfOtherPools()
+                && (row.untilMillis() == row.fixedWaitEndMillis()
+                        || (row.loss().leasesEndMillis() != 0 && hasRoomForNewcomer()));
+    }
+
+    /**
+     * Below feature level 6, newcomers take at most half of the row, which leaves room for the BNGs with sessions. During a wait for
+     * lost leases, the first one may take any free place, because its entry records that its packet has prolonged the wait.
+     */
+    private boolean hasRoomForNewcomer() {
+        LearningRow row = phases.row();
+        boolean takesAnyPlace = phases.transaction().rules().vouchesAfterLostWrites()
+                || (row.loss().leasesEndMillis() != 0 && phases.bngs().areAllOfOtherPools());
+        return row.bngs().size() < (takesAnyPlace ? phases.bngs().max() : LearningRow.BNGS_MAX / 2);
+    }
+
+    /**
+     * Returns the accounting interval of a session that the pool does not know: a third of its lease time, up to a limit.
+     *
+     * @param leaseSecondsMin three times the interval that the operator has set, which may exceed the limit; 0 if unknown
+     */
+    public static long assumedIntervalMillis(SegmentRules rules, long leaseSeconds, long leaseSecondsMin) {
+        return Math.min(
+                intervalForLease(leaseSeconds),
+                Math.max(intervalForLease(leaseSecondsMin), rules.assumedIntervalMillisMax()));
+    }
+
+    private static long intervalForLease(long leaseSeconds) {
+        return TimeUnit.SECONDS.toMillis(leaseSeconds) / SessionLiveness.REPORTS_PER_LEASE;
+    }
+
+    /**
+     * Notes an Interim-Update, which extends the {@linkplain ReportingPeriods period} of its BNG.
+     *
+     * @param intervalMillis the session's interval if the report was on time; otherwise 0
+     * @param isUnheard the report is the first since the loss to show that its address is in use
+     */
+    public void onUpdate(Bng bng, long sentAtMillis, long intervalMillis, boolean isUnheard) {
+        extendPeriods(bng, sentAtMillis, intervalMillis, isUnheard, false);
+    }
+
+    /** A BNG whose few sessions in this pool have all ended is heard through its other pools. */
+    public void onRelay(ExpiryCommand.RelayHeartbeat relay) {
+        BngRow bng = phases.pool().bngTable().get(relay.bng());
+        if (bng != null && bng.acceptsRelays()) {
+            long sentAt = phases.now() - relay.heartbeat().ageMillis();
+            long interval = relay.heartbeat().intervalMillis();
+            // The session's previous report counts too. If it was the first after the loss, no node has relayed it.
+            onUpdate(relay.bng(), sentAt - interval, 0, false);
+            onUpdate(relay.bng(), sentAt, interval, false);
+        }
+    }
+
+    /** Extends the period of each listed BNG that may be the sender. {@code isInferred} marks a call that did not name its BNG. */
+    void extendPeriods(Bng sender, long sentAtMillis, long intervalMillis, boolean isUnheard, boolean isInferred) {
+        PoolState pool = phases.pool();
+        LostWrites lost = pool.lostWrites();
+        if (!lost.isLearning() || lost.precedesRepair(sentAtMillis) || phases.isBeingRepaired()) {
+            return; // only what was sent after the repair shows today's sessions
+        }
+        List<Bng> identities =
+                pool.bngTable().identitiesOf(sender).stream().map(BngRow::bng).toList();
+        if (!any(phases.row().bngs(), each -> each.bng().equals(sender) && !(each instanceof Newcomer))) {
+            phases.refreshBngs(); // this may be the sender's first reporting session
+        }
+        List<BngWait> bngs = new ArrayList<>(phases.row().bngs());
+        long until = phases.row().untilMillis();
+        // The time since a restored report is the age of the backup, and no interval.
+        long interval = lost.precedesRepair(sentAtMillis - intervalMillis) ? 0 : intervalMillis;
+        for (int i = 0; i < bngs.size(); i++) {
+            if (bngs.get(i) instanceof Reports before
+                    && (identities.contains(before.bng()) || before.bng().mayBeSenderOf(sender))) {
+                LongSupplier leases = () -> pool.bngs().unitsOf(before.bng()).getLongCardinality();
+                Reports after = phases.periods().afterReport(before, sentAtMillis, interval, isUnheard, leases);
+                until = Math.max(until, phases.periods().earliestEnd(before, after, sentAtMillis, leases));
+                bngs.set(
+                        i,
+                        isInferred && !before.isDone()
+                                ? ReportingPeriods.outlastingLostLeases(after, lost.endedMillis())
+                                : after);
+            }
+        }
+        phases.learnUntil(until, bngs);
+        if (all(bngs, each -> each.isDone() || each instanceof Newcomer)) {
+            phases.advance();
+        }
+    }
+
+    /**
+     * Adds an outage of the cluster to the row's time, because no session could report in it. Once a minute, replaces the intervals that
+     * have proved too long.
+     */
+    void onTimePassed(long previousMillis) {
+        if (!phases.pool().lostWrites().isLearning()) {
+            return;
+        }
+        LearningRow row = phases.row();
+        long now = phases.now();
+        boolean wasInterrupted = phases.periods().outageEndedMillis() == now
+                && row.untilMillis() > Math.max(previousMillis, row.operatorWaitEndMillis());
+        long until = row.untilMillis() + (wasInterrupted ? now - previousMillis : 0);
+        List<BngWait> bngs = new ArrayList<>(row.bngs());
+        if (previousMillis / MINUTE_MILLIS != now / MINUTE_MILLIS) {
+            bngs.replaceAll(this::remeasured);
+        }
+        // The row's time assumed the same interval. It shrinks too, but lasts for one more interval at least.
+        long excess = SessionLiveness.evidenceMillis(longestInterval(row.bngs()) - longestInterval(bngs));
+        long earliest = Math.max(row.fixedWaitEndMillis(), now + longestInterval(bngs));
+        phases.learnUntil(Math.min(until, Math.max(earliest, until - excess)), bngs);
+    }
+
+    private BngWait remeasured(BngWait wait) {
+        if (wait instanceof Reports period
+                && !period.isDone()
+                && !period.isUnheard()
+                && phases.pool().bngs().hasReports(period.bng())) {
+            long interval = phases.bngs().intervalOf(period.bng());
+            if (ReportInterval.exceeds(period.intervalMillis(), interval)) {
+                return new Reports(period.bng(), interval, period.firstMillis(), period.lastMillis());
+            }
+        }
+        return wait;
+    }
+
+    private static long longestInterval(List<BngWait> bngs) {
+        return bngs.stream().mapToLong(BngWait::intervalMillis).max().orElse(0);
+    }
+}
