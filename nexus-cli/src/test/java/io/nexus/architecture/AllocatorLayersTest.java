@@ -33,6 +33,11 @@ class AllocatorLayersTest {
             "switch \\(.*[lL]evel\\b",
             "guard\\(\\)\\.row\\(\\) [!=]= null"));
 
+    /** A read of the stored loss, either directly or through a variable of the type LostWrites. */
+    private static final Pattern RAW_LOSS_READ =
+            Pattern.compile("(?s)lostWrites\\(\\)\\s*\\.(row|endedMillis)\\(|LostWrites::(row|endedMillis)"
+                    + "|LostWrites (\\w+)\\b.*\\b\\3\\s*\\.(row|endedMillis)\\(");
+
     @Test
     void allocatorPackages_useOnlyLowerLayers() throws IOException {
         for (Path file : sources(ALLOCATOR)) {
@@ -67,6 +72,27 @@ class AllocatorLayersTest {
     void radiusService_leavesTheLevelToTheRules() throws IOException {
         assertThat(levelTesters(RADIUS_SERVICE))
                 .containsExactlyInAnyOrder("LoginPlan", "SessionReports", "LoginNumbers");
+    }
+
+    /** A comparison with the time of a repair does not say what it means, and is easily off by one. */
+    @Test
+    void packagesOtherThanRecovery_askLostWritesOnlyNamedQuestions() throws IOException {
+        for (Path file : sources(ALLOCATOR)) {
+            if (!name(file.getParent()).equals("recovery") && !name(file).equals("LostWrites")) {
+                assertThat(RAW_LOSS_READ.matcher(code(file)).find())
+                        .as("%s calls row() or endedMillis() of LostWrites", file)
+                        .isFalse();
+            }
+        }
+    }
+
+    @Test
+    void rawLossRead_isFoundInEachSpelling() {
+        assertThat(List.of(
+                        "pool.lostWrites() .row()",
+                        "LostWrites::endedMillis",
+                        "LostWrites loss = pool.lostWrites(); return loss.endedMillis();"))
+                .allMatch(RAW_LOSS_READ.asPredicate());
     }
 
     @Test

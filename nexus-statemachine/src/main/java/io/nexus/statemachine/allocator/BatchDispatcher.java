@@ -440,10 +440,10 @@ final class BatchDispatcher {
         sync.onPoolChanged(pool, earlier, listers);
         long now = transaction.clockMillis();
         boolean hasOwnLoss = transaction.rules().vouchesAfterLostWrites()
-                && (pool.lostWrites().row().delaysOwnGrowth(now)
+                && (pool.lostWrites().delaysOwnGrowth(now)
                         || state.poolsWithLosses.stream()
                                 .map(pools::get)
-                                .anyMatch(other -> other.lostWrites().row().delaysAllGrowth(now)));
+                                .anyMatch(other -> other.lostWrites().delaysAllGrowth(now)));
         if ((isAfterLoss || hasOwnLoss) && !(earlier == null && pool.entry().returning())) {
             sync.gained().begin(pool, earlier);
         }

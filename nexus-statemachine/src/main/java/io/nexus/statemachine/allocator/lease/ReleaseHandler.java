@@ -5,7 +5,6 @@ import io.nexus.statemachine.allocator.session.ClaimLiveness;
 import io.nexus.statemachine.allocator.session.EndEvidence;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.CommandDeduplicator;
-import io.nexus.statemachine.allocator.state.LostWrites;
 import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.allocator.state.Rejections;
 import io.nexus.statemachine.allocator.state.ReleasePolicy;
@@ -330,8 +329,7 @@ public final class ReleaseHandler {
     /** Gives a lease back the time that clock steps took from it. That does not verify a lease from before lost writes. */
     private void postpone(UnitState lease) {
         AllocationRow row = lease.row();
-        LostWrites lost = lease.pool().lostWrites();
-        LeaseUsage usage = lost.isUnverified(row) ? row.usage().markedUnverified(lost.endedMillis()) : row.usage();
+        LeaseUsage usage = lease.pool().lostWrites().withoutVerifying(row);
         long renewedAtMillis = transaction.rules().datesPostponedLeasesByStep()
                 ? transaction.guard().clockSteps().postponementMillis(transaction.clockMillis())
                 : transaction.clockMillis();

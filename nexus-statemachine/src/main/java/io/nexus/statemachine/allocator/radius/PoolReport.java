@@ -83,7 +83,7 @@ final class PoolReport {
         LostWrites lost = pool.lostWrites();
         return rules.revealsLostWrites()
                         && lost.isAvoiding()
-                        && command.report().beganAtMillis() < lost.endedMillis()
+                        && lost.precedesRepair(command.report().beganAtMillis())
                 ? Math.max(retainedSince, timer.sentAtMillis() - LineMatcher.START_MILLIS_MAX)
                 : retainedSince;
     }
@@ -100,8 +100,8 @@ final class PoolReport {
     void rememberIfStop() {
         if (command.report().is(Flag.STOP) && command.report().sessionKey() != 0 && !hasStopped) {
             // A forgotten session may have reused the id of a Stop from the lost period.
-            boolean precedesLoss = rules.revealsLostWrites()
-                    && timer.sentAtMillis() < pool.lostWrites().endedMillis();
+            boolean precedesLoss =
+                    rules.revealsLostWrites() && pool.lostWrites().precedesRepair(timer.sentAtMillis());
             long now = transaction.clockMillis();
             long stoppedAt =
                     precedesLoss ? Math.max(timer.sentAtMillis(), now - RecentCommands.RETENTION_MILLIS / 2) : now;
@@ -146,8 +146,8 @@ final class PoolReport {
         LostWrites lost = pool.lostWrites();
         return rules.revealsLostWrites()
                 && lost.isUnverified(unit.currentRow())
-                && command.report().beganAtMillis() < lost.endedMillis()
-                && timer.sentAtMillis() >= lost.row().loss().beganMillis();
+                && lost.precedesRepair(command.report().beganAtMillis())
+                && timer.sentAtMillis() >= lost.intactUntilMillis();
     }
 
     /** Dates the report by its Event-Timestamp too. The lease's logins at the same BNG show how slow that clock is. */

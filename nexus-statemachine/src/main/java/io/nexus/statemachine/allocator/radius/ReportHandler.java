@@ -427,9 +427,8 @@ public final class ReportHandler {
     private void supersede(long commandId, UnitState lease, Reference reference) {
         long now = transaction.clockMillis();
         // The lease lasted until the loss, even if a slow clock dates the session earlier.
-        long knownUntil = Math.max(
-                lease.row().renewedAtMillis() + 1,
-                pool.lostWrites().row().loss().beganMillis());
+        long knownUntil =
+                Math.max(lease.row().renewedAtMillis() + 1, pool.lostWrites().intactUntilMillis());
         long endedAt = Math.min(now, Math.max(knownUntil, report.beganAtMillis()));
         context.deduplicator.rememberEnd(lease, now);
         transaction.end(lease, null, EndReason.SUPERSEDED, endedAt);

@@ -149,8 +149,7 @@ public record ReclaimHandler(
         if (!target.isAllocated() || isOutdated(target, command)) {
             return Match.UNKNOWN;
         }
-        LostMoveMatcher.Sessions sessions = new LostMoveMatcher.Sessions(
-                target.row(), command.inUse(), target.pool().lostWrites().endedMillis());
+        LostMoveMatcher.Sessions sessions = target.pool().lostWrites().possibleMove(target.row(), command.inUse());
         return transaction.rules().lostMoves().ofReclaimed(sessions);
     }
 
@@ -200,7 +199,7 @@ public record ReclaimHandler(
                 && row.usage().foreignUseUntilMillis() == 0
                 && (command.renewedAtSeconds() == 0
                         ? row.type() != AllocType.PERMANENT && UnboundLeases.isOpenToRadius(row)
-                        : lease.pool().lostWrites().isFromAccountingTable(row)
+                        : ImportDate.of(lease.pool()).isDateOf(row)
                                 || TimeUnit.MILLISECONDS.toSeconds(lastKnownUseMillis(row))
                                         <= command.renewedAtSeconds());
     }
@@ -282,8 +281,8 @@ public record ReclaimHandler(
 
     private Outcome create(long leaseId, Reclaim command, UnitState target, boolean isFromBng, LeaseUsage usage) {
         PoolState pool = target.pool();
-        long since = Math.max(
-                pool.lostWrites().endedMillis() - 1, transaction.history().lastEnd(pool, target.unit()));
+        long since =
+                Math.max(ImportDate.of(pool).millis(), transaction.history().lastEnd(pool, target.unit()));
         AllocationRow superseded = target.isAllocated() ? target.row() : null;
         if (target.isAllocated()) {
             since = Math.max(since, target.row().attachedAtMillis());

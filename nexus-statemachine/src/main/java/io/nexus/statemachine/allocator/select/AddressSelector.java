@@ -171,7 +171,7 @@ public final class AddressSelector {
     private boolean awaitsLearning(PoolState pool, Request request, Selected selected) {
         LostWrites lost = pool.lostWrites();
         boolean isFromBng = transaction.call().sender() != null;
-        if (!lost.isLearning() && !(isFromBng && lost.row().awaitsFirstTables(transaction.clockMillis()))) {
+        if (!lost.isLearning() && !(isFromBng && lost.awaitsFirstTables(transaction.clockMillis()))) {
             return false;
         }
         // A BNG passes on what its client wishes for, as in a DHCPDISCOVER. It has other ways to state a running
@@ -319,7 +319,7 @@ public final class AddressSelector {
         FormerRow hold = previous == null ? null : previous.former();
         if (hold != null
                 && pool.lostWrites().isUnverified(hold)
-                && hold.freeAtMillis() <= pool.lostWrites().endedMillis()) {
+                && !pool.lostWrites().followsRepair(hold.freeAtMillis())) {
             previous = null; // the hold ran out in the lost period
         }
         // The subscriber takes its own waiting address, or each redial would make a further one wait.

@@ -166,6 +166,6 @@ final class BlockSelector {
         return lost.isLearning()
                 || (lost.isAvoiding()
                         && !suspects.isForLogin()
-                        && (leaseMillis == 0 || transaction.clockMillis() - lost.endedMillis() < leaseMillis));
+                        && (leaseMillis == 0 || lost.precedesRepair(transaction.clockMillis() - leaseMillis)));
     }
 }

@@ -98,7 +98,7 @@ public final class SuspectSelector {
         if (!lease.claims().all().isEmpty() && !lost.isUnverified(lease)) {
             return true;
         }
-        return lost.isAvoiding() && lease.usage().isNone() && lease.expiresAtMillis() > lost.endedMillis();
+        return lost.isAvoiding() && lease.usage().isNone() && lost.followsRepair(lease.expiresAtMillis());
     }
 
     /** Selects in a pool without another address: one that may be the line's, or else the oldest, and a

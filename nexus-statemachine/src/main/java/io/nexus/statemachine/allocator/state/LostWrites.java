@@ -1,6 +1,11 @@
 package io.nexus.statemachine.allocator.state;
 
+import static io.nexus.statemachine.allocator.session.Loops.any;
+
+import io.nexus.statemachine.allocator.session.LostMoveMatcher;
+import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.LossCause;
@@ -12,7 +17,9 @@ import io.nexus.statemachine.rows.LearningRow.Phase;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.UnitRow;
 import io.nexus.statemachine.storage.RowUpdate;
+import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 public final class LostWrites {
     private static final LearningRow NONE =
             new LearningRow(new Loss(0, 0, 0, 0, 0, 0, 0, 0, LossCause.UNSTATED), Phase.OVER, 0, List.of());
+
+    static final Comparator<LostWrites> LATEST_REPAIR_FIRST = Comparator.comparingLong(lost -> -lost.endedMillis());
 
     private LearningRow stored = NONE;
     private LearningRow row = NONE;
@@ -38,6 +47,7 @@ public final class LostWrites {
         set(loaded);
     }
 
+    /** Only the package {@code recovery} may read the row or {@link #endedMillis}. The others ask the questions of this class. */
     public LearningRow row() {
         return row;
     }
@@ -84,9 +94,46 @@ public final class LostWrites {
         return grant.hasLogPosition() && followsRepair(grant.atMillis());
     }
 
-    /** True for a lease that was rebuilt from an AAA server's accounting table. It is dated just before the end of the repair. */
-    public boolean isFromAccountingTable(AllocationRow lease) {
-        return lease.renewedAtMillis() == endedMillis() - 1;
+    /** True unless the pool was still avoiding the choices of an earlier loss when this one came. */
+    public boolean isOnlyLoss() {
+        return row.loss().earlier() == 0;
+    }
+
+    /** Returns the time up to which no write is lost. */
+    public long intactUntilMillis() {
+        return row.loss().beganMillis();
+    }
+
+    /** Returns the time after which a session table must have begun, so that it shows the sessions of all lost writes. */
+    public long tablesCountAfterMillis() {
+        return endedMillis();
+    }
+
+    /** True if the pool awaits one of these BNGs, or has done so in its current phase. */
+    public boolean follows(Predicate<Bng> isMeant) {
+        return any(row.bngs(), each -> isMeant.test(each.bng()));
+    }
+
+    public boolean awaitsFirstTables(long nowMillis) {
+        return row.awaitsFirstTables(nowMillis);
+    }
+
+    public boolean delaysOwnGrowth(long nowMillis) {
+        return row.delaysOwnGrowth(nowMillis);
+    }
+
+    public boolean delaysAllGrowth(long nowMillis) {
+        return row.delaysAllGrowth(nowMillis);
+    }
+
+    /** Pairs a lease with a session on the API, between which the lost writes may have moved the address. */
+    public LostMoveMatcher.Sessions possibleMove(AllocationRow lease, Command.Allocate onApi) {
+        return new LostMoveMatcher.Sessions(lease, onApi, endedMillis());
+    }
+
+    /** Returns the sessions of a lease for a change of its row that must not verify it. */
+    public LeaseUsage withoutVerifying(AllocationRow lease) {
+        return isUnverified(lease) ? lease.usage().markedUnverified(endedMillis()) : lease.usage();
     }
 
     /** True if a lost write may have replaced this row, which is null for a free unit. */

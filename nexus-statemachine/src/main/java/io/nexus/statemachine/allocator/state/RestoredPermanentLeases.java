@@ -24,7 +24,7 @@ public final class RestoredPermanentLeases {
                 && any(
                         row.usage().sessions(),
                         session -> session.reportsFromOtherLine()
-                                && session.seenAtMillis() >= lost.endedMillis()
+                                && !lost.precedesRepair(session.seenAtMillis())
                                 && transaction.guard().liveness(lease.pool()).isLive(session));
     }
 }

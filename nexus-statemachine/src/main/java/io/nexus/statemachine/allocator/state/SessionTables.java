@@ -248,14 +248,16 @@ public record SessionTables(BatchTransaction transaction, RowOverlay rows, IdleO
      * so the pool also awaits the BNGs that it has not seen, unless their tables have stopped.
      */
     public boolean areAwaitedAfterLoss(PoolState pool) {
-        long endedMillis = pool.lostWrites().endedMillis();
+        long countAfterMillis = pool.lostWrites().tablesCountAfterMillis();
         return pool.lostWrites().isLearning()
                 && pool.optedIn().slowest() != null
                 && any(
                         all(pool),
-                        row -> !hasSeen(row, endedMillis)
+                        row -> !hasSeen(row, countAfterMillis)
                                 && (row.usesPool()
-                                        || transaction.guard().silentMillis(Math.max(endedMillis, row.heardMillis()))
+                                        || transaction
+                                                        .guard()
+                                                        .silentMillis(Math.max(countAfterMillis, row.heardMillis()))
                                                 <= row.patienceMillis() + LOGIN_MILLIS_MAX));
     }
 

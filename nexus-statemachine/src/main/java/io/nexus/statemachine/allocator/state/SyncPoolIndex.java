@@ -111,8 +111,7 @@ public final class SyncPoolIndex {
                     select(pools.values(), SyncPoolIndex::waits),
                     pools.values().stream()
                             .filter(pool -> pool.lostWrites().hasOccurred())
-                            .sorted(Comparator.comparingLong(
-                                    pool -> -pool.lostWrites().endedMillis()))
+                            .sorted(Comparator.comparing(PoolState::lostWrites, LostWrites.LATEST_REPAIR_FIRST))
                             .toList());
         }
         return summary;

@@ -210,7 +210,7 @@ final class ListedAddress {
 
     private boolean isOnTime(AccountingSession session) {
         return session.isReporting()
-                && session.seenAtMillis() > pool.lostWrites().endedMillis()
+                && pool.lostWrites().followsRepair(session.seenAtMillis())
                 && !isOverdue(session, transaction.clockMillis());
     }
 

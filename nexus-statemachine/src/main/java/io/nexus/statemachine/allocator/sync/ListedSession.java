@@ -183,7 +183,7 @@ final class ListedSession {
         long grantedMillis = claim.grant().atMillis();
         return transaction.rules().ordersListedSessionsByTime()
                 && claim.grant().generation() != 0
-                && lost.row().loss().earlier() == 0
+                && lost.isOnlyLoss()
                 && listed.renewedAtSeconds() != 0
                 && lost.precedesRepair(grantedMillis)
                 && TimeUnit.MILLISECONDS.toSeconds(grantedMillis) > listed.renewedAtSeconds();
@@ -283,8 +283,7 @@ final class ListedSession {
         if (!mayBeLost || !target.isAllocated() || isOutdated(target)) {
             return Match.UNKNOWN;
         }
-        LostMoveMatcher.Sessions sessions =
-                new LostMoveMatcher.Sessions(target.row(), listed.inUse(), lost.endedMillis());
+        LostMoveMatcher.Sessions sessions = lost.possibleMove(target.row(), listed.inUse());
         return transaction.rules().lostMoves().ofListed(sessions, wasSpared);
     }
 }

@@ -1,7 +1,5 @@
 package io.nexus.statemachine.allocator.sync;
 
-import static io.nexus.statemachine.allocator.session.Loops.any;
-
 import io.nexus.statemachine.allocator.index.UnitBitmap;
 import io.nexus.statemachine.allocator.recovery.LearningHandler;
 import io.nexus.statemachine.allocator.state.PoolState;
@@ -46,7 +44,7 @@ record ListingHandler(SyncHandler.Context context, LearningHandler learning, Poo
             return invalidToken();
         }
         if (step.action().needsCompleteListing()
-                && token.atMillis() - step.ageMillis() <= pool.lostWrites().endedMillis()) {
+                && !pool.lostWrites().followsRepair(token.atMillis() - step.ageMillis())) {
             return Rejections.invalid(
                     "token",
                     "the listing is older than the pool's restore or recovery, so it ends nothing. List the sessions again.");
@@ -94,7 +92,7 @@ record ListingHandler(SyncHandler.Context context, LearningHandler learning, Poo
     }
 
     static boolean awaits(PoolState pool, String label) {
-        return any(pool.lostWrites().row().bngs(), each -> ListingMark.isCalled(each.bng(), label));
+        return pool.lostWrites().follows(bng -> ListingMark.isCalled(bng, label));
     }
 
     /** True if this step ends a learning pool's wait for the BNG. If the BNG is opted in, the pool must then wait for two tables. */

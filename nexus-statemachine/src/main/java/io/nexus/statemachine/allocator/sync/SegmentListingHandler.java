@@ -64,7 +64,7 @@ record SegmentListingHandler(SegmentState state, SessionTables tables) {
         return filter(
                 open(instances),
                 pool -> state.recovery.rejectionForPool(pool.instance()) == null
-                        && begunMillis > pool.lostWrites().endedMillis()
+                        && pool.lostWrites().followsRepair(begunMillis)
                         && !hasSomething(pool, label));
     }
 

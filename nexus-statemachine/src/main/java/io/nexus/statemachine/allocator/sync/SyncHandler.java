@@ -292,7 +292,7 @@ public final class SyncHandler {
                 filter(
                         own,
                         pool -> !pool.lostWrites().isLearning()
-                                && row.completeAtMillis() >= pool.lostWrites().endedMillis()));
+                                && !pool.lostWrites().precedesRepair(row.completeAtMillis())));
         // The next call asks again if need be, so that a BNG which answers every response cannot spin. After a first
         // denial, that pause also gives a BNG time to get over a fault.
         boolean asks = (page == null || page.asked().isEmpty()) && !receiver.hasDenied();

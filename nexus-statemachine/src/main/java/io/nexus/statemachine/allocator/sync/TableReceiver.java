@@ -119,7 +119,7 @@ final class TableReceiver {
 
     /** A table that was read before a pool's restore or recovery had ended does not speak for that pool. */
     private List<PoolState> covered(TableToken token) {
-        return filter(pools, pool -> pool.lostWrites().endedMillis() < token.atMillis());
+        return filter(pools, pool -> pool.lostWrites().followsRepair(token.atMillis()));
     }
 
     private List<PoolState> freeable(List<PoolState> covered, TableToken token) {

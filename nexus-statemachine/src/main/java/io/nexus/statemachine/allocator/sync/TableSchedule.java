@@ -86,7 +86,7 @@ record TableSchedule(SyncRows rows, LearningHandler learning, SegmentRules rules
         long offset = UnitBitmap.mix(row.key().gateway().hashCode()) % INTERVAL_MILLIS;
         long dueAt = Math.max(row.wantedAtMillis(), nowMillis - Math.floorMod(nowMillis + offset, INTERVAL_MILLIS));
         for (PoolState pool : pools) {
-            dueAt = Math.max(dueAt, pool.lostWrites().endedMillis() + 1);
+            dueAt = Math.max(dueAt, pool.lostWrites().tablesCountAfterMillis() + 1);
         }
         if (!row.caller().isAloneAt(nowMillis)) { // such a table only adds claims, so one is enough
             return row.current().phase() != SyncRow.Phase.DONE
@@ -108,6 +108,6 @@ record TableSchedule(SyncRows rows, LearningHandler learning, SegmentRules rules
      * lost, so only a second table protects that session from a wrong one. Below feature level 5, this is never true.
      */
     static boolean hasTaught(SyncRow row, PoolState pool) {
-        return row.tablesAfter(pool.instance(), pool.lostWrites().endedMillis()) == 2;
+        return row.tablesAfter(pool.instance(), pool.lostWrites().tablesCountAfterMillis()) == 2;
     }
 }
