@@ -8,6 +8,7 @@ import io.nexus.statemachine.model.Claims;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.LeaseUsage.Binding;
 import io.nexus.statemachine.model.SentNames;
+import io.nexus.statemachine.model.SessionPath;
 import io.nexus.statemachine.model.SessionTiming;
 import io.nexus.statemachine.model.TrafficCounters;
 import java.nio.charset.StandardCharsets;
@@ -146,7 +147,7 @@ public final class LeaseUsageCodec {
                             | (timing.hasUpdated() ? HAS_UPDATED : 0)
                             | (timing.hasTwin() ? HAS_TWIN : 0)
                             | (timing.spannedBits() != 0 ? HAS_SPAN : 0)
-                            | (timing.path() != 0 ? HAS_PATH : 0)
+                            | (timing.path().encode() != 0 ? HAS_PATH : 0)
                             | (timing.names().isEmpty() ? 0 : HAS_NAMES)
                             | (rollbackLine != null ? HAS_ROLLBACK_LINE : 0)
                             | (session.isDisplaced() ? IS_DISPLACED : 0))
@@ -161,8 +162,8 @@ public final class LeaseUsageCodec {
             if (displaced != null) {
                 writeLine(writer, displaced);
             }
-            if (timing.path() != 0) {
-                writer.vint(timing.path());
+            if (timing.path().encode() != 0) {
+                writer.vint(timing.path().encode());
             }
             if (!timing.names().isEmpty()) {
                 writeNames(writer, timing.names());
@@ -191,7 +192,7 @@ public final class LeaseUsageCodec {
         long interval = reader.vint();
         int spannedBits = (flags & HAS_SPAN) != 0 ? reader.vint(SessionTiming.SPANNED_BITS_MAX) : 0;
         AccessLine displaced = (flags & IS_DISPLACED) != 0 ? readLine(reader) : null;
-        long path = (flags & HAS_PATH) != 0 ? reader.vint() : 0;
+        SessionPath path = SessionPath.decode((flags & HAS_PATH) != 0 ? reader.vint() : 0);
         SentNames names = (flags & HAS_NAMES) != 0 ? readNames(reader) : SentNames.NONE;
         AccessLine rollbackLine = (flags & HAS_ROLLBACK_LINE) != 0 ? readLine(reader) : null;
         int level6 = hasLevel6 ? reader.vint(HAS_WAIT | HAS_COUNTERS) : 0;

@@ -166,7 +166,7 @@ public record LeaseUsage(
         for (AccountingSession session : sessions) {
             if (session.isDisplaced()
                     || session.timing().rollbackLine() != null
-                    || session.timing().path() != SessionTiming.UNMEASURED) {
+                    || session.timing().path() != SessionPath.None.UNMEASURED) {
                 return FeatureLevel.LEVEL_3;
             }
             level = session.timing().equals(SessionTiming.NONE) ? level : FeatureLevel.LEVEL_2;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *     prefixes; 0 if it reports only the lease's own
  * @param displacedLine the session's line, if the lease has been bound to another line since; otherwise null. A pending login
  *     may have it too. It needs feature level 3.
- * @param path the {@link #pathId} of the latest report, {@link #UNMEASURED} or {@link #SUPERSEDED}; needs feature level 3
+ * @param path needs feature level 3, unless it is UNMEASURED
  * @param names how the reports have spelled the session id and the user name
  * @param rollbackLine the line to which the rollback of this pending login binds the lease, or null; needs feature level 3
  * @param rollbackWaitMillis how long the rollback of this pending login withholds the address, which was withheld before the login;
@@ -34,19 +34,28 @@ public record SessionTiming(
         boolean hasTwin,
         int spannedBits,
         @Nullable AccessLine displacedLine,
-        long path,
+        SessionPath path,
         SentNames names,
         @Nullable AccessLine rollbackLine,
         long rollbackWaitMillis,
         TrafficCounters counters) {
-    /** No Interim-Update has come on time yet, so the session's silence shows nothing. */
-    public static final long UNMEASURED = 0;
-    /** The line has started a new session since this one's last report, so reports on any path count against it. */
-    public static final long SUPERSEDED = 1;
 
     public static final int SPANNED_BITS_MAX = 32;
     public static final SessionTiming NONE = new SessionTiming(
-            0, 0, 0, 0, false, false, false, 0, null, UNMEASURED, SentNames.NONE, null, 0, TrafficCounters.NONE);
+            0,
+            0,
+            0,
+            0,
+            false,
+            false,
+            false,
+            0,
+            null,
+            SessionPath.None.UNMEASURED,
+            SentNames.NONE,
+            null,
+            0,
+            TrafficCounters.NONE);
 
     public SessionTiming {
         if (loginAtMillis < 0 || measuredAtMillis < 0 || intervalMillis < 0) {
@@ -66,7 +75,7 @@ public record SessionTiming(
                 false,
                 0,
                 null,
-                UNMEASURED,
+                SessionPath.None.UNMEASURED,
                 SentNames.NONE,
                 rollbackLine,
                 rollbackWaitMillis,
@@ -156,7 +165,7 @@ public record SessionTiming(
                 hasTwin,
                 spannedBits,
                 displacedLine,
-                SUPERSEDED,
+                SessionPath.None.SUPERSEDED,
                 names,
                 rollbackLine,
                 rollbackWaitMillis,
@@ -186,11 +195,10 @@ public record SessionTiming(
     }
 
     public boolean isMeasured() {
-        return path > SUPERSEDED;
+        return path instanceof SessionPath.Measured;
     }
 
-    /** Returns the short form of a path's name. */
-    public static long pathId(String name) {
-        return SUPERSEDED + 1 + Integer.toUnsignedLong(name.hashCode());
+    public boolean isSuperseded() {
+        return path == SessionPath.None.SUPERSEDED;
     }
 }

@@ -2,10 +2,10 @@ package io.nexus.statemachine.rows;
 
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
-import io.nexus.statemachine.model.SessionTiming;
+import io.nexus.statemachine.model.SessionPath;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongUnaryOperator;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,10 +30,9 @@ public record BngPaths(List<Path> all, long unmeasured, boolean isCopied, long d
         all = List.copyOf(all);
     }
 
-    /** Returns the path with this {@link SessionTiming#pathId}, or null. */
-    public @Nullable Path find(long id) {
+    public @Nullable Path find(SessionPath wanted) {
         for (Path path : all) {
-            if (SessionTiming.pathId(path.name) == id) {
+            if (SessionPath.named(path.name).equals(wanted)) {
                 return path;
             }
         }
@@ -48,16 +47,16 @@ public record BngPaths(List<Path> all, long unmeasured, boolean isCopied, long d
         return next.size() > PATHS_MAX ? this : new BngPaths(next, unmeasured, isCopied, disprovedAtMillis);
     }
 
-    /** Sets the numbers of sessions by path id, and drops the paths that have none. */
-    public BngPaths counted(LongUnaryOperator sessions) {
+    /** Sets the numbers of sessions by path, and drops the paths that have none. */
+    public BngPaths counted(ToLongFunction<SessionPath> sessions) {
         List<Path> next = new ArrayList<>(all.size());
         for (Path path : all) {
-            long count = sessions.applyAsLong(SessionTiming.pathId(path.name));
+            long count = sessions.applyAsLong(SessionPath.named(path.name));
             if (count > 0) {
                 next.add(new Path(path.name, count, path.sinceMillis, path.untilMillis));
             }
         }
-        return new BngPaths(next, sessions.applyAsLong(SessionTiming.UNMEASURED), isCopied, disprovedAtMillis);
+        return new BngPaths(next, sessions.applyAsLong(SessionPath.None.UNMEASURED), isCopied, disprovedAtMillis);
     }
 
     void write(ByteWriter out) {

@@ -4,6 +4,7 @@ import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.ListingMark;
+import io.nexus.statemachine.model.SessionPath;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.Suspicion;
 import io.nexus.statemachine.rows.UnitRow;
@@ -24,7 +25,7 @@ public final class BngIndex {
     private static final long UNIT_MAX = 0xffff_ffffL;
 
     private final Map<Bng, RoaringBitmap> units = new HashMap<>();
-    private final Map<Bng, Map<Long, Integer>> sessionsByPath = new HashMap<>(); // never iterated
+    private final Map<Bng, Map<SessionPath, Integer>> sessionsByPath = new HashMap<>(); // never iterated
     private final Map<Bng, IntervalHistogram> intervals = new HashMap<>(); // never iterated
 
     private final ClaimIndex claims;
@@ -81,7 +82,7 @@ public final class BngIndex {
     }
 
     /** Counts the BNG's reporting sessions with this {@code SessionTiming.path}. */
-    public long sessionsOn(Bng bng, long path) {
+    public long sessionsOn(Bng bng, SessionPath path) {
         return sessionsByPath.getOrDefault(bng, Map.of()).getOrDefault(path, 0);
     }
 
@@ -114,7 +115,8 @@ public final class BngIndex {
             }
             for (AccountingSession session : lease.usage().sessions()) {
                 if (session.isReporting()) {
-                    Map<Long, Integer> paths = sessionsByPath.computeIfAbsent(session.bng(), bng -> new HashMap<>());
+                    Map<SessionPath, Integer> paths =
+                            sessionsByPath.computeIfAbsent(session.bng(), bng -> new HashMap<>());
                     paths.merge(session.timing().path(), by, (count, more) -> count + more == 0 ? null : count + more);
                     if (paths.isEmpty()) {
                         sessionsByPath.remove(session.bng());

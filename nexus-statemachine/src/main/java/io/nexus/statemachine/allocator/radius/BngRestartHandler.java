@@ -30,7 +30,6 @@ import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.ReportTiming;
-import io.nexus.statemachine.model.SessionTiming;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.LineKeys;
 import io.nexus.statemachine.rows.Suspicion;
@@ -287,7 +286,7 @@ public final class BngRestartHandler {
                 && ended.get(0).bng().hasLabel(lease.attachment().gateway());
         boolean isEarlier = session.isPending()
                 ? hasMovedSince || any(ended, later -> later.loginAtMillis() > session.seenAtMillis())
-                : session.timing().path() == SessionTiming.SUPERSEDED
+                : session.timing().isSuperseded()
                         || (hasMovedSince
                                 && any(ended, AccountingSession::isReporting)
                                 && session.state() == State.OPEN

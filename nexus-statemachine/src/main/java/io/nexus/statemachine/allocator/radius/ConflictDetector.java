@@ -9,7 +9,6 @@ import io.nexus.statemachine.model.AccountingSession.State;
 import io.nexus.statemachine.model.AddressConflict;
 import io.nexus.statemachine.model.AddressConflict.Party;
 import io.nexus.statemachine.model.SessionReport;
-import io.nexus.statemachine.model.SessionTiming;
 import io.nexus.statemachine.rows.AllocationRow;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -51,7 +50,7 @@ final class ConflictDetector {
         }
         List<AccountingSession> online = sessions.matching(other -> other.isDisplaced()
                 && other.state() == State.OPEN
-                && other.timing().path() != SessionTiming.SUPERSEDED
+                && !other.timing().isSuperseded()
                 && !other.hasLapsed(nowMillis));
         if (!online.isEmpty()) {
             add(lease, online.get(0));

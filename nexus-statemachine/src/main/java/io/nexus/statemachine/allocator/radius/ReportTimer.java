@@ -18,6 +18,7 @@ import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Heartbeat;
 import io.nexus.statemachine.model.ReportTiming;
+import io.nexus.statemachine.model.SessionPath;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionTiming;
 import io.nexus.statemachine.rows.BngRow;
@@ -201,7 +202,7 @@ final class ReportTimer implements SessionTimer {
                         before.hasTwin(),
                         Math.max(spannedBits, before.spannedBits()),
                         null,
-                        isMeasured ? SessionTiming.pathId(timing.path()) : SessionTiming.UNMEASURED,
+                        isMeasured ? SessionPath.named(timing.path()) : SessionPath.None.UNMEASURED,
                         timing.names().or(before.names()),
                         null,
                         0,

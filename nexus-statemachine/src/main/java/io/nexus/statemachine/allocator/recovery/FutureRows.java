@@ -3,6 +3,7 @@ package io.nexus.statemachine.allocator.recovery;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.model.SessionPath;
 import io.nexus.statemachine.model.SessionTiming;
 import io.nexus.statemachine.model.TrafficCounters;
 import io.nexus.statemachine.rows.AllocationRow;
@@ -98,7 +99,7 @@ final class FutureRows {
                 old.hasTwin(),
                 old.spannedBits(),
                 old.displacedLine(),
-                SessionTiming.UNMEASURED,
+                SessionPath.None.UNMEASURED,
                 old.names(),
                 old.rollbackLine(),
                 old.rollbackWaitMillis(),

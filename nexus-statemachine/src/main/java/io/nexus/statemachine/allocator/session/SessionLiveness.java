@@ -8,7 +8,6 @@ import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.ListingMark;
-import io.nexus.statemachine.model.SessionTiming;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.BngPaths;
 import io.nexus.statemachine.rows.BngRow;
@@ -80,7 +79,7 @@ public class SessionLiveness {
     protected boolean leavesDoubt(AccountingSession session) {
         return session.isPending()
                 || session.state() == AccountingSession.State.OVERFLOW
-                || (session.isReporting() && session.timing().path() != SessionTiming.SUPERSEDED);
+                || (session.isReporting() && !session.timing().isSuperseded());
     }
 
     /** True if the entry is a repeated login of a session that stays listed, so that its lapse leaves no doubt. */
@@ -199,7 +198,7 @@ public class SessionLiveness {
 
     /** True if the session's path has delivered reports for this long since its last one. A login has no path. */
     protected boolean wasPathHeard(AccountingSession session, BngRow bng, long millis) {
-        if (!session.isReporting() || session.timing().path() == SessionTiming.SUPERSEDED) {
+        if (!session.isReporting() || session.timing().isSuperseded()) {
             return true;
         }
         BngPaths.Path path = bng.paths().find(session.timing().path());

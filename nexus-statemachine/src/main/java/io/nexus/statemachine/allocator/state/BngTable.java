@@ -9,7 +9,7 @@ import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Heartbeat;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.model.ReportTiming;
-import io.nexus.statemachine.model.SessionTiming;
+import io.nexus.statemachine.model.SessionPath;
 import io.nexus.statemachine.rows.BngPaths;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.BngRow.Heard;
@@ -210,7 +210,7 @@ public final class BngTable {
     }
 
     private static BngPaths extendedPath(BngRow row, @Nullable String name, long interval, long atMillis) {
-        BngPaths.Path path = name == null ? null : row.paths().find(SessionTiming.pathId(name));
+        BngPaths.Path path = name == null ? null : row.paths().find(SessionPath.named(name));
         if (path == null || atMillis - path.untilMillis() < BngRow.PRECISION_MILLIS) {
             return row.paths();
         }
@@ -222,7 +222,7 @@ public final class BngTable {
     public void arrived(Bng bng, ReportTiming timing, boolean isMeasured, long nowMillis) {
         BngRow row = Objects.requireNonNull(rows.get(bng));
         BngPaths paths = row.paths();
-        BngPaths.Path path = paths.find(SessionTiming.pathId(timing.path()));
+        BngPaths.Path path = paths.find(SessionPath.named(timing.path()));
         if (isMeasured
                 && (path == null || !ReportInterval.isWithin(nowMillis - path.untilMillis(), row.expectedMillis()))) {
             paths = paths.with(new BngPaths.Path(timing.path(), 0, nowMillis, nowMillis));

@@ -22,7 +22,6 @@ import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.ListingMark;
-import io.nexus.statemachine.model.SessionTiming;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.HistoryRow;
 import io.nexus.statemachine.rows.OptInRow;
@@ -242,7 +241,7 @@ final class ListedAddress {
 
     /** True if the later session logged in between the earlier one's last report and the listing, and nothing shows a second device. */
     private boolean isRedial(AccountingSession later, AccountingSession earlier) {
-        return earlier.timing().path() == SessionTiming.SUPERSEDED
+        return earlier.timing().isSuperseded()
                 && !earlier.timing().hasTwin()
                 && !earlier.isDisplaced()
                 && !pool.lostWrites().isUnverified(unit.row())

@@ -6,7 +6,7 @@ import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
-import io.nexus.statemachine.model.SessionTiming;
+import io.nexus.statemachine.model.SessionPath;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.CutoffsRow;
@@ -102,7 +102,7 @@ final class UnmeasuredSessions {
                 long waited = Math.max(
                         atMillis - session.seenAtMillis(), session.timing().intervalMillis());
                 if (interval != null
-                        && session.timing().path() == SessionTiming.UNMEASURED
+                        && session.timing().path() == SessionPath.None.UNMEASURED
                         && waited > interval + interval / 2) {
                     overdue = session;
                 }

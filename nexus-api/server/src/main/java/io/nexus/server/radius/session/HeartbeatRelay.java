@@ -6,8 +6,8 @@ import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Heartbeat;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.SessionPath;
 import io.nexus.statemachine.model.SessionReport;
-import io.nexus.statemachine.model.SessionTiming;
 import io.nexus.statemachine.rows.BngPaths;
 import io.nexus.statemachine.rows.BngRow;
 import java.util.List;
@@ -94,9 +94,9 @@ public final class HeartbeatRelay {
             Heartbeat heartbeat,
             long nowMillis,
             CallContext context) {
-        long pathId = SessionTiming.pathId(origin.path);
+        SessionPath sessionPath = SessionPath.named(origin.path);
         rows.forEach((other, row) -> {
-            BngPaths.Path path = row.paths().find(pathId);
+            BngPaths.Path path = row.paths().find(sessionPath);
             long heardAt = Math.min(row.heard().untilMillis(), path == null ? Long.MAX_VALUE : path.untilMillis());
             long unheardMillis = nowMillis - heartbeat.ageMillis() - heardAt;
             boolean isDue = other != origin.instance
