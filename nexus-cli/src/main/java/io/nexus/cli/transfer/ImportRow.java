@@ -5,9 +5,9 @@ import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.AllocationOrBuilder;
 import io.nexus.cli.transfer.source.RowOrigin;
 import io.nexus.cli.transfer.source.RowPosition;
-import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.model.Macs;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.UserNames;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -222,7 +222,7 @@ public final class ImportRow {
 
     /** Returns whether an AAA server may take both names for one user, such as {@code Ann@isp.example} and {@code ann}. */
     boolean isVariantOf(String name) {
-        return ReportMatcher.areRelated(name, subscriberId);
+        return UserNames.areRelated(name, subscriberId);
     }
 
     /** Returns whether another row for this address has the same holder. A session may spell the owner of a static address differently. */

@@ -4,11 +4,11 @@ import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.Reservation;
 import io.nexus.api.v1.ReserveRequest;
 import io.nexus.cli.transfer.source.RowPosition;
-import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Macs;
+import io.nexus.statemachine.model.UserNames;
 import java.util.HexFormat;
 
 /**
@@ -69,7 +69,7 @@ public record ReservedRow(RowPosition position, ImportRow.Unit unit, Claimant cl
 
     /** True if this is a static address of the user name, or of a variant with another case or without its realm. */
     boolean isStaticOf(String subscriber) {
-        return isStatic() && ReportMatcher.areRelated(claimant.name(), subscriber);
+        return isStatic() && UserNames.areRelated(claimant.name(), subscriber);
     }
 
     /** Returns whether the claimant is the holder of the allocation. The address of anybody else cannot be reserved. */

@@ -16,9 +16,9 @@ import io.nexus.api.v1.Reservation;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Responses;
-import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.model.PoolRules;
 import io.nexus.statemachine.model.SplitMarks;
+import io.nexus.statemachine.model.UserNames;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -154,7 +154,7 @@ record SplitCompletion(NexusClient client, PoolSplit split, ImportReceipts recei
         try (NexusStream stream = client.stream()) {
             for (Allocation held : rows.allocations()) {
                 Allocation found = present.get(held.getIp());
-                if (found == null || !ReportMatcher.areRelated(found.getSubscriberId(), held.getSubscriberId())) {
+                if (found == null || !UserNames.areRelated(found.getSubscriberId(), held.getSubscriberId())) {
                     window.submit(() -> allocate(stream, pool, held), refusals::add);
                 } else if (found.getAllocTypeValue() < held.getAllocTypeValue()) {
                     Allocation promoted = found.toBuilder()

@@ -45,6 +45,11 @@ public record Bng(String name, String ipv4, String ipv6, String source) implemen
         return source.equals(API_SOURCE);
     }
 
+    /** True if an operator may mean this RADIUS BNG by this name, NAS address or source address. */
+    public boolean isCalled(String label) {
+        return !isOnApi() && !label.isEmpty() && (hasLabel(label) || source.equals(label));
+    }
+
     public boolean hasAddress() {
         return !ipv4.isEmpty() || !ipv6.isEmpty();
     }

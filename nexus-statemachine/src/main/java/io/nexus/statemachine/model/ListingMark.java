@@ -49,11 +49,4 @@ public final class ListingMark {
     public static String unknownUser(Prefix address) {
         return "listed:" + address.address();
     }
-
-    /** True if an operator may mean the BNG by this name, NAS address or source address. */
-    public static boolean isCalled(Bng bng, String label) {
-        return !bng.isOnApi()
-                && !label.isEmpty()
-                && (bng.hasLabel(label) || bng.source().equals(label));
-    }
 }

@@ -5,7 +5,6 @@ import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.codec.LeaseUsageCodec;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Bng;
-import io.nexus.statemachine.model.ListingMark;
 
 /**
  * Value of an OPT_IN row: a RADIUS BNG that sends its session table to a pool at regular intervals. Needs feature level 5.
@@ -138,7 +137,7 @@ public record OptInRow(
 
     /** True if a packet with these attributes may come from this BNG. */
     public boolean mayBe(Bng sender) {
-        return ListingMark.isCalled(sender, label) || (!sender.isOnApi() && !bng.isAnonymous() && bng.mayBe(sender));
+        return sender.isCalled(label) || (!sender.isOnApi() && !bng.isAnonymous() && bng.mayBe(sender));
     }
 
     public byte[] encode() {

@@ -10,7 +10,6 @@ import io.nexus.server.service.bng.OverdueTables;
 import io.nexus.server.service.bng.OverdueTables.InPool;
 import io.nexus.server.service.bng.PoolsWithoutTables;
 import io.nexus.server.service.bng.TableSender;
-import io.nexus.statemachine.model.ListingMark;
 import io.nexus.statemachine.rows.TableFailureRow;
 import java.time.Instant;
 import java.util.List;
@@ -51,7 +50,7 @@ final class OverdueTableAlerts {
         return scope.isUnlimited()
                 || bngs.stream()
                         .flatMap(bng -> bng.identities().stream())
-                        .anyMatch(identity -> ListingMark.isCalled(identity, label));
+                        .anyMatch(identity -> identity.isCalled(label));
     }
 
     static Alert alert(PoolsWithoutTables bng, boolean mayName) {

@@ -22,7 +22,6 @@ import io.nexus.server.service.allocation.StaticAddressService.StaticAddress;
 import io.nexus.server.service.directory.PoolDirectory.PoolUnit;
 import io.nexus.server.service.read.StoredUnit;
 import io.nexus.statemachine.allocator.session.LoginRule;
-import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.command.SessionCommand.RollBackLogin;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Claimant;
@@ -31,6 +30,7 @@ import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.model.UserNames;
 import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.LineKeys;
 import java.util.ArrayList;
@@ -201,7 +201,7 @@ record LineLogin(
             return lease(source, context);
         }
         return leases.unit(moving.pool(), moving.unit())
-                .thenCompose(unit -> ReportMatcher.areRelated(moving.subscriber(), name)
+                .thenCompose(unit -> UserNames.areRelated(moving.subscriber(), name)
                                 && unit.filter(plan::isOnOtherLine).isPresent()
                         ? lease(source, context)
                         : leases.statics().move(moving, name, context).thenCompose(moved -> lease(source, context)));

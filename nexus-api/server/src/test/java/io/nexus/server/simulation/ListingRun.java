@@ -6,11 +6,11 @@ import io.nexus.api.v1.ListingRequest;
 import io.nexus.api.v1.ListingResponse;
 import io.nexus.cluster.error.Problem;
 import io.nexus.cluster.error.Problems;
-import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.command.ListingStep.Action;
 import io.nexus.statemachine.command.SegmentListingStep;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.RadiusAttribute;
+import io.nexus.statemachine.model.UserNames;
 import io.nexus.statemachine.rows.LearningRow;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -117,7 +117,7 @@ final class ListingRun {
                                     && !finding.getVerdict().equals("RECENT")));
             response.getFindingsList().stream()
                     .filter(finding -> finding.getUnchanged()
-                            && ReportMatcher.areRelated(
+                            && UserNames.areRelated(
                                     finding.getSubscriberId(),
                                     entry(finding.getIp()).getSubscriberId()))
                     .forEach(finding -> unchanged.add(finding.getIp()));

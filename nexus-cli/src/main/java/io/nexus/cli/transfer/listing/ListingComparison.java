@@ -5,12 +5,12 @@ import io.nexus.api.v1.ListingFinding;
 import io.nexus.cli.common.Plurals;
 import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.transfer.listing.ListingRow.Result;
-import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.command.ListingStep.Action;
 import io.nexus.statemachine.command.ListingStep.Verdict;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.RadiusAttribute;
+import io.nexus.statemachine.model.UserNames;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -230,7 +230,7 @@ final class ListingComparison {
             Result result = users.size() > 1
                     ? Result.CONFLICT
                     : finding.getReplacedSessionId().isEmpty() ? Result.valueOf(finding.getVerdict()) : Result.REPLACED;
-            if (users.size() > 1 && ReportMatcher.areRelated(finding.getSubscriberId(), users.get(0))) {
+            if (users.size() > 1 && UserNames.areRelated(finding.getSubscriberId(), users.get(0))) {
                 // The lease protects the holder's session, so the mark has to stand for the other one.
                 entries.put(finding.getIp(), entry(finding.getIp(), users.get(1)));
             }

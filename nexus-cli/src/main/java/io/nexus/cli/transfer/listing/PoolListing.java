@@ -5,11 +5,11 @@ import io.nexus.api.v1.ListingFinding;
 import io.nexus.api.v1.ListingRequest;
 import io.nexus.api.v1.ListingResponse;
 import io.nexus.cli.transfer.validation.KnownPool;
-import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.command.ListingStep;
 import io.nexus.statemachine.command.ListingStep.Action;
 import io.nexus.statemachine.command.ListingStep.Verdict;
 import io.nexus.statemachine.model.RadiusAttribute;
+import io.nexus.statemachine.model.UserNames;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -97,7 +97,7 @@ class PoolListing {
         ListingFinding known = scanned.get(entry.getIp());
         return known != null
                 && known.getUnchanged()
-                && ReportMatcher.areRelated(known.getSubscriberId(), entry.getSubscriberId());
+                && UserNames.areRelated(known.getSubscriberId(), entry.getSubscriberId());
     }
 
     List<ListingFinding> send(Action action, List<ListingEntry> entries) {

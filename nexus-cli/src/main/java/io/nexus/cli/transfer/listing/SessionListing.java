@@ -15,11 +15,11 @@ import io.nexus.cli.transfer.source.SourceLayout;
 import io.nexus.cli.transfer.source.SourceRow;
 import io.nexus.cli.transfer.source.Vacancy;
 import io.nexus.cli.transfer.validation.KnownPool;
-import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.UserNames;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -254,8 +254,7 @@ public final class SessionListing {
         return Stream.concat(
                         first.stream(),
                         second.stream()
-                                .filter(name ->
-                                        first.stream().noneMatch(known -> ReportMatcher.areRelated(known, name))))
+                                .filter(name -> first.stream().noneMatch(known -> UserNames.areRelated(known, name))))
                 .limit(USERS_MAX)
                 .toList();
     }

@@ -1,7 +1,6 @@
 package io.nexus.statemachine.allocator.radius;
 
 import io.nexus.statemachine.allocator.lease.AllocateHandler;
-import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.allocator.session.ReportRules;
 import io.nexus.statemachine.allocator.session.SessionStates;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
@@ -22,6 +21,7 @@ import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.SessionReport;
+import io.nexus.statemachine.model.UserNames;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.UnitRow;
 import java.util.ArrayList;
@@ -73,7 +73,7 @@ public record AddressReclaimer(BatchTransaction transaction, AllocateHandler all
                 && !transaction
                         .rules()
                         .isClaimant(claimant, before.holder(), report.line().macOctets())
-                && ReportMatcher.areRelated(before.holder().subscriber(), report.subscriber())) {
+                && UserNames.areRelated(before.holder().subscriber(), report.subscriber())) {
             FormerRow after = quarantine(unit, before.holder(), TimeUnit.SECONDS.toMillis(leaseSeconds));
             if (after.freeAtMillis() < before.freeAtMillis()) {
                 transaction.setFormer(unit, before, after);
@@ -184,7 +184,7 @@ public record AddressReclaimer(BatchTransaction transaction, AllocateHandler all
                 && former.holder().duid().length == 0
                 && ((former.kind().isForItsOwner() && !unit.pool().lostWrites().isUnverified(former))
                         || !report.subscriber().isEmpty())
-                && ReportMatcher.areRelated(former.holder().subscriber(), report.subscriber())
+                && UserNames.areRelated(former.holder().subscriber(), report.subscriber())
                 && transaction.subscribers().find(unit.pool(), former.holder()) == null) {
             return former.holder();
         }

@@ -64,8 +64,8 @@ final class MarkedReport {
             PoolReport input, AccountingSession mark, UnitState after, List<AccountingSession> own) {
         SessionReport report = input.command.report();
         boolean isFromBng = mark.bng().mayBe(report.bng())
-                || ListingMark.isCalled(
-                        report.bng(), mark.bng().hasAddress() ? "" : mark.bng().name());
+                || report.bng()
+                        .isCalled(mark.bng().hasAddress() ? "" : mark.bng().name());
         if (!isFromBng || !input.showsUse(after)) {
             return false;
         }

@@ -41,6 +41,7 @@ import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
 import io.nexus.statemachine.model.Stage;
+import io.nexus.statemachine.model.UserNames;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.Suspicion;
@@ -241,7 +242,7 @@ public final class ReportHandler {
         } else if (isWholeUnit(unitState, reference) && forgotten.supersedes(unitState)) {
             supersede(commandId, unitState, reference);
         } else if (ReportCandidates.isLineLease(unitState)
-                || !ReportMatcher.areRelated(unitState.row().holder().subscriber(), report.subscriber())) {
+                || !UserNames.areRelated(unitState.row().holder().subscriber(), report.subscriber())) {
             trackForeign(unitState);
         }
     }

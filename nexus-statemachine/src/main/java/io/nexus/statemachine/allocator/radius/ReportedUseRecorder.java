@@ -2,7 +2,6 @@ package io.nexus.statemachine.allocator.radius;
 
 import static io.nexus.statemachine.allocator.session.Loops.any;
 
-import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.ClockSteps;
 import io.nexus.statemachine.allocator.state.HistoryNotes;
@@ -16,6 +15,7 @@ import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SessionReport;
+import io.nexus.statemachine.model.UserNames;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.Doubt;
 import io.nexus.statemachine.rows.HistoryNoteRow;
@@ -185,7 +185,7 @@ final class ReportedUseRecorder {
                 at.circuit().isEmpty() || circuit.isEmpty() || at.circuit().equals(circuit);
         boolean isDevice = mac.length == 0 || entry.mac().length == 0 || Arrays.equals(mac, entry.mac());
         boolean hasName = entry.holder().equals(sharedHolder)
-                || ReportMatcher.areRelated(entry.holder().subscriber(), AddressReclaimer.name(report));
+                || UserNames.areRelated(entry.holder().subscriber(), AddressReclaimer.name(report));
         return isDevice
                 && (entry.holder().equals(holder) ? isOnCircuit || !isAtBng : isOnCircuit && isAtBng && hasName);
     }

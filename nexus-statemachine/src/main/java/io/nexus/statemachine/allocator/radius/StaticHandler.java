@@ -1,7 +1,6 @@
 package io.nexus.statemachine.allocator.radius;
 
 import io.nexus.statemachine.allocator.lease.ReserveHandler;
-import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.allocator.state.Rejections;
@@ -20,6 +19,7 @@ import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.StaticOrigin;
+import io.nexus.statemachine.model.UserNames;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.ReservationRow;
 import io.nexus.statemachine.rows.Suspicion;
@@ -59,7 +59,7 @@ public record StaticHandler(BatchTransaction transaction, ReserveHandler reserve
         String current = unit.isAllocated()
                 ? unit.row().holder().subscriber()
                 : row == null ? name : row.claimant().name();
-        Claimant claimant = Claimant.subscriber(ReportMatcher.areRelated(current, name) ? current : name);
+        Claimant claimant = Claimant.subscriber(UserNames.areRelated(current, name) ? current : name);
         return reserveHandler.reserve(
                 new Command.Reserve(command.instance(), command.prefix(), claimant), command.origin(), unit.pool());
     }
@@ -68,7 +68,7 @@ public record StaticHandler(BatchTransaction transaction, ReserveHandler reserve
     private Outcome move(long commandId, StaticCommand.Move command, UnitState unit, ReservationRow row) {
         PoolState pool = unit.pool();
         Identity successor = Identity.of(command.successor());
-        boolean isVariant = ReportMatcher.areRelated(command.subscriber(), command.successor());
+        boolean isVariant = UserNames.areRelated(command.subscriber(), command.successor());
         if (pool.hasCollision(unit.unit()) || !pool.hasCausalLengthLeft()) {
             return Accepted.UNCHANGED;
         }

@@ -3,7 +3,6 @@ package io.nexus.statemachine.allocator.select;
 import io.nexus.statemachine.allocator.index.ExpiryIndex;
 import io.nexus.statemachine.allocator.index.UnitBitmap;
 import io.nexus.statemachine.allocator.index.WidePrefixIndex;
-import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.ExpiryGuard;
 import io.nexus.statemachine.allocator.state.LostWrites;
@@ -22,6 +21,7 @@ import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.ListingMark;
 import io.nexus.statemachine.model.Prospect;
 import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.model.UserNames;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.Suspicion;
 import java.util.Collections;
@@ -442,7 +442,7 @@ public final class AddressSelector {
             return false;
         }
         String user = suspicion.lease().holder().subscriber();
-        return !ReportMatcher.areRelated(holder.subscriber(), user)
+        return !UserNames.areRelated(holder.subscriber(), user)
                 && !(isStatic
                         && user.equals(
                                 ListingMark.unknownUser(unit.pool().plan().prefix(unit.unit()))));

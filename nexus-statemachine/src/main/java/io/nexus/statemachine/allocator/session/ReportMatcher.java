@@ -3,6 +3,7 @@ package io.nexus.statemachine.allocator.session;
 import static io.nexus.statemachine.allocator.session.Loops.all;
 import static io.nexus.statemachine.allocator.session.Loops.any;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
+import static io.nexus.statemachine.model.UserNames.areRelated;
 
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
@@ -357,19 +358,6 @@ public class ReportMatcher {
                 && session.state() != State.FOREIGN
                 && session.related().equals(report.parentId())
                 && session.bng().mayBe(report.bng());
-    }
-
-    /** True if a RADIUS server may have rewritten one name into the other, or the report has none. */
-    public static boolean areRelated(String holder, String reported) {
-        return reported.isEmpty()
-                || holder.equalsIgnoreCase(reported)
-                || withoutRealm(holder).equalsIgnoreCase(reported)
-                || withoutRealm(reported).equalsIgnoreCase(holder);
-    }
-
-    private static String withoutRealm(String name) {
-        int at = name.lastIndexOf('@');
-        return at > 0 ? name.substring(0, at) : name.substring(name.indexOf('\\') + 1);
     }
 
     /** The logins and BNGs of displaced lines do not count, because the lease is bound to the line whose Start is due. */

@@ -10,6 +10,7 @@ import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.Macs;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
+import io.nexus.statemachine.model.UserNames;
 import io.nexus.statemachine.rows.AllocationRow;
 import java.util.Arrays;
 
@@ -129,7 +130,7 @@ public final class UnboundLeases {
         if (reference.isNamed()) {
             boolean mayBeAtGateway = isAtGateway || lease.attachment().gateway().isEmpty();
             return isSameName
-                    || (mayBeAtGateway && (ReportMatcher.areRelated(holder, report.subscriber()) || isSameDevice));
+                    || (mayBeAtGateway && (UserNames.areRelated(holder, report.subscriber()) || isSameDevice));
         }
         String circuit = lease.attachment().circuit();
         String reportedCircuit = report.attachment().circuit();

@@ -1,9 +1,9 @@
 package io.nexus.statemachine.allocator.state;
 
 import io.nexus.statemachine.allocator.index.UnitBitmap;
-import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.UnitRange;
+import io.nexus.statemachine.model.UserNames;
 import io.nexus.statemachine.rows.ReuseWaitRow;
 import io.nexus.statemachine.rows.RowKeys;
 import java.util.Objects;
@@ -45,7 +45,7 @@ public final class ReuseWaits {
     /** Like {@link #keepsOut}, for a subscriber who can take no other address. The wait may then have that name with or without its realm. */
     public boolean keepsOutOfStatic(UnitState unit, String subscriber) {
         String user = possibleUser(unit);
-        return user != null && (user.equals(UNKNOWN) || !ReportMatcher.areRelated(subscriber, user));
+        return user != null && (user.equals(UNKNOWN) || !UserNames.areRelated(subscriber, user));
     }
 
     /**
@@ -119,7 +119,7 @@ public final class ReuseWaits {
         ReuseWaitRow wait = pool.waits().get(unit.unit());
         // Lost writes may have given the address to anybody.
         boolean isAnonymous = name.isEmpty() && transaction.tables().areAwaitedAfterLoss(pool);
-        boolean fitsWait = wait != null && !isAnonymous && ReportMatcher.areRelated(wait.subscriber(), name);
+        boolean fitsWait = wait != null && !isAnonymous && UserNames.areRelated(wait.subscriber(), name);
         if (!unit.isAllocated()) { // rule 5
             // A table that is older than the end shows the ended session, perhaps by its MAC address.
             boolean showsEndedLease = wait != null

@@ -2,10 +2,10 @@ package io.nexus.statemachine.allocator.state;
 
 import io.nexus.statemachine.allocator.index.ReservationIndex;
 import io.nexus.statemachine.allocator.index.UnitBitmap;
-import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.StaticOrigin;
+import io.nexus.statemachine.model.UserNames;
 import io.nexus.statemachine.rows.ReservationRow;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -108,8 +108,7 @@ public record StaticReservations(BatchTransaction transaction) {
     /** Gives an address without a lease to a variant of its name, as jane@isp.example is of jane. True if the name has it now. */
     public boolean followVariant(UnitState unit, String subscriber) {
         ReservationRow row = unit.isAllocated() ? null : of(unit);
-        boolean isVariant =
-                row != null && ReportMatcher.areRelated(row.claimant().name(), subscriber);
+        boolean isVariant = row != null && UserNames.areRelated(row.claimant().name(), subscriber);
         if (row != null && isVariant && !row.claimant().name().equals(subscriber)) {
             assign(unit, subscriber, row.origin());
         }

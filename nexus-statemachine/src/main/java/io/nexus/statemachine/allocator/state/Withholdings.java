@@ -3,9 +3,9 @@ package io.nexus.statemachine.allocator.state;
 import static io.nexus.statemachine.allocator.session.Loops.any;
 import static io.nexus.statemachine.rows.Withholding.DAY_MILLIS;
 
-import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.EndReason;
+import io.nexus.statemachine.model.UserNames;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.ExpiryGuardRow;
@@ -135,7 +135,7 @@ public record Withholdings(BatchTransaction transaction) {
             return false;
         }
         String user = former.holder().subscriber();
-        return !(isStatic ? ReportMatcher.areRelated(subscriber, user) : subscriber.equals(user));
+        return !(isStatic ? UserNames.areRelated(subscriber, user) : subscriber.equals(user));
     }
 
     /** Records the progress of a wait that is due for its check. The address stays suspect for as much longer as the wait lasts longer. */

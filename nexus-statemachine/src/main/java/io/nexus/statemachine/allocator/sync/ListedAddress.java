@@ -5,7 +5,6 @@ import static io.nexus.statemachine.allocator.session.Loops.filter;
 import static io.nexus.statemachine.rows.OptInRow.LOGIN_MILLIS_MAX;
 
 import io.nexus.statemachine.allocator.index.UnitBitmap;
-import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.HistoryUpdates;
 import io.nexus.statemachine.allocator.state.ListingMarks;
@@ -22,6 +21,7 @@ import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.ListingMark;
+import io.nexus.statemachine.model.UserNames;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.HistoryRow;
 import io.nexus.statemachine.rows.OptInRow;
@@ -63,7 +63,7 @@ final class ListedAddress {
         this.lease = ListingMarks.leaseOf(unit);
         this.own = lease == null
                 ? List.of()
-                : filter(lease.usage().sessions(), session -> ListingMark.isCalled(session.bng(), step.label()));
+                : filter(lease.usage().sessions(), session -> session.bng().isCalled(step.label()));
     }
 
     Finding finding(Verdict verdict) {
@@ -170,12 +170,12 @@ final class ListedAddress {
                 ? gateway.isEmpty() || isAttached(row)
                 : any(own, session -> session.isUser() && !ListingMark.isMark(session));
         return isAtBng
-                && (ReportMatcher.areRelated(row.holder().subscriber(), name)
+                && (UserNames.areRelated(row.holder().subscriber(), name)
                         || isMac(name, row.mac())
                         || any(
                                 own,
                                 session -> session.isUser()
-                                        && ReportMatcher.areRelated(
+                                        && UserNames.areRelated(
                                                 session.timing().names().userName(), name)));
     }
 
@@ -184,7 +184,7 @@ final class ListedAddress {
     }
 
     private boolean isBng(String gateway) {
-        return gateway.equals(step.label()) || ListingMark.isCalled(step.bng(), gateway);
+        return gateway.equals(step.label()) || step.bng().isCalled(gateway);
     }
 
     /** True if a Stop has proved the end of the listed session since the listing began. */
@@ -199,7 +199,7 @@ final class ListedAddress {
         return entry != null
                 && entry.reason() == EndReason.RELEASED
                 && isBng(entry.attachment().gateway())
-                && (ReportMatcher.areRelated(entry.holder().subscriber(), name)
+                && (UserNames.areRelated(entry.holder().subscriber(), name)
                         || (transaction.rules().qualifiesAgreedAddresses() && isMac(name, entry.mac())));
     }
 
@@ -289,7 +289,7 @@ final class ListedAddress {
     private boolean hasInferredEndAtBng() {
         Suspicion suspicion = Objects.requireNonNull(unit.suspicion());
         return !suspicion.cause().isProbable()
-                && ListingMark.isCalled(suspicion.bng(), step.label())
+                && suspicion.bng().isCalled(step.label())
                 && suspicion.lease().claims().all().isEmpty()
                 && !any(
                         suspicion.lease().usage().sessions(),

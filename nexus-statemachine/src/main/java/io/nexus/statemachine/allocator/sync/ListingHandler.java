@@ -12,7 +12,6 @@ import io.nexus.statemachine.command.ListingStep.Finding;
 import io.nexus.statemachine.command.ListingStep.Verdict;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.Ids;
-import io.nexus.statemachine.model.ListingMark;
 import io.nexus.statemachine.model.TableToken;
 import io.nexus.statemachine.rows.LearningRow;
 import java.util.ArrayList;
@@ -63,7 +62,7 @@ record ListingHandler(SyncHandler.Context context, LearningHandler learning, Poo
             case SCAN_WAITING -> {
                 return page(pool.waits().units(), this::waiting);
             }
-            case STOP_AWAITING -> learning.tables(pool).onListing(bng -> ListingMark.isCalled(bng, step.label()));
+            case STOP_AWAITING -> learning.tables(pool).onListing(bng -> bng.isCalled(step.label()));
             case COUNT_TABLE -> tables.count(pool, step.label(), begunMillis);
             case SKIP_TABLE -> tables.skip(pool, step.label(), begunMillis, this::hasReportedSince);
             default -> {
@@ -92,7 +91,7 @@ record ListingHandler(SyncHandler.Context context, LearningHandler learning, Poo
     }
 
     static boolean awaits(PoolState pool, String label) {
-        return pool.lostWrites().follows(bng -> ListingMark.isCalled(bng, label));
+        return pool.lostWrites().follows(bng -> bng.isCalled(label));
     }
 
     /** True if this step ends a learning pool's wait for the BNG. If the BNG is opted in, the pool must then wait for two tables. */
@@ -102,7 +101,7 @@ record ListingHandler(SyncHandler.Context context, LearningHandler learning, Poo
 
     private boolean hasReportedSince(long millis) {
         return pool.bngs().all().stream()
-                .filter(bng -> ListingMark.isCalled(bng, step.label()))
+                .filter(bng -> bng.isCalled(step.label()))
                 .flatMap(bng -> pool.bngs().unitsFrom(bng, 0, SCANNED_MAX).stream())
                 .anyMatch(unit -> address(unit).hasReportedSince(millis));
     }
@@ -136,11 +135,11 @@ record ListingHandler(SyncHandler.Context context, LearningHandler learning, Poo
 
     private Outcome scan() {
         RoaringBitmap units = context.transaction().rules().detailsListings()
-                ? pool.bngs().doubtfulAt(bng -> ListingMark.isCalled(bng, step.label()))
+                ? pool.bngs().doubtfulAt(bng -> bng.isCalled(step.label()))
                 : RoaringBitmap.or(pool.holds().suspects(), pool.bngs().marked());
         units.or(pool.gatewayIds().unitsOf(step.label()));
         pool.bngs().all().stream()
-                .filter(bng -> ListingMark.isCalled(bng, step.label()))
+                .filter(bng -> bng.isCalled(step.label()))
                 .forEach(bng -> units.or(pool.bngs().unitsOf(bng)));
         return page(units, unit -> {
             ListedAddress address = address(unit);

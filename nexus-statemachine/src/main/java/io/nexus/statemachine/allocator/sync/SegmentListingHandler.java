@@ -8,7 +8,6 @@ import io.nexus.statemachine.allocator.state.SegmentState;
 import io.nexus.statemachine.allocator.state.SessionTables;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.SegmentListingStep;
-import io.nexus.statemachine.model.ListingMark;
 import io.nexus.statemachine.model.TableToken;
 import io.nexus.statemachine.rows.OptInRow;
 import io.nexus.statemachine.rows.TableFailureRow;
@@ -76,7 +75,7 @@ record SegmentListingHandler(SegmentState state, SessionTables tables) {
     private static boolean hasSomething(PoolState pool, String label) {
         OptInRow own = pool.optedIn().get(label);
         return (own != null && own.usesPool())
-                || pool.bngs().knows(bng -> ListingMark.isCalled(bng, label))
+                || pool.bngs().knows(bng -> bng.isCalled(label))
                 || !pool.gatewayIds().unitsOf(label).isEmpty()
                 || ListingHandler.awaits(pool, label);
     }

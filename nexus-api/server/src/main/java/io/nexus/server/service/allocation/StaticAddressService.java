@@ -9,7 +9,6 @@ import io.nexus.server.service.directory.IspPools;
 import io.nexus.server.service.directory.PoolDirectory;
 import io.nexus.server.service.pool.PoolCommands;
 import io.nexus.server.service.read.ConsistencyWaiter;
-import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.StaticCommand;
 import io.nexus.statemachine.model.AddressPlan;
@@ -18,6 +17,7 @@ import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.IspEntry;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.UserNames;
 import io.nexus.statemachine.rows.ReservationRow;
 import java.util.ArrayList;
 import java.util.List;
@@ -120,7 +120,7 @@ public final class StaticAddressService {
         return (from == null || to == null)
                 && !isps.belongsToOtherIsp(poolId, successor)
                 && (isps.usersOf(List.of(poolId)).size() <= 1
-                        || (from == null && ReportMatcher.areRelated(holder, successor)));
+                        || (from == null && UserNames.areRelated(holder, successor)));
     }
 
     /** Moves the address, unless another user's session or an allocation of the API has it. */

@@ -13,7 +13,6 @@ import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.FeatureLevel;
-import io.nexus.statemachine.model.ListingMark;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
@@ -86,7 +85,7 @@ public final class BngQueryService {
     public CompletableFuture<List<BngStatus>> called(String label, CallContext context) {
         return CompletableFuture.supplyAsync(
                 () -> BngLookup.find(
-                        bng -> ListingMark.isCalled(bng, label),
+                        bng -> bng.isCalled(label),
                         context.directory(),
                         Map.of(),
                         List.of(),

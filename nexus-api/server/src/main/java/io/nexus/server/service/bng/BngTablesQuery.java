@@ -3,7 +3,6 @@ package io.nexus.server.service.bng;
 import io.nexus.api.v1.BngTables;
 import io.nexus.server.service.access.CallContext;
 import io.nexus.server.service.access.Scope;
-import io.nexus.statemachine.model.ListingMark;
 import io.nexus.statemachine.rows.TableFailureRow;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +32,7 @@ public final class BngTablesQuery {
                                 identity.ipv6(),
                                 identity.source(),
                                 identity.describe())
-                        .filter(label -> ListingMark.isCalled(identity, label)))
+                        .filter(label -> identity.isCalled(label)))
                 .map(senders::get)
                 .filter(Objects::nonNull)
                 .toList();
@@ -60,7 +59,7 @@ public final class BngTablesQuery {
                         (sender.label().equals(nameOrAddress) && (scope.isUnlimited() || sender.failure() != null))
                                 || bngs.stream()
                                         .flatMap(bng -> bng.identities().stream())
-                                        .anyMatch(identity -> ListingMark.isCalled(identity, sender.label())))
+                                        .anyMatch(identity -> identity.isCalled(sender.label())))
                 .limit(LISTED_MAX)
                 .map(this::describe)
                 .toList();

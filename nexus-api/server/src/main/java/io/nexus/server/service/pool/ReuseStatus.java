@@ -7,7 +7,6 @@ import io.nexus.server.service.bng.OptInStatus;
 import io.nexus.server.service.bng.TableWaitStatus;
 import io.nexus.server.service.directory.PoolDirectory;
 import io.nexus.statemachine.model.Bng;
-import io.nexus.statemachine.model.ListingMark;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.LearningRow;
@@ -133,7 +132,7 @@ final class ReuseStatus {
         for (BngRow row : radius) {
             List<Bng> identities = row.alias() == null ? List.of(row.bng()) : List.of(row.bng(), row.alias());
             for (OptInRow user : users) {
-                if (identities.stream().anyMatch(bng -> ListingMark.isCalled(bng, user.label()) && fits(user, bng))) {
+                if (identities.stream().anyMatch(bng -> bng.isCalled(user.label()) && fits(user, bng))) {
                     identities.stream().filter(bng -> fits(user, bng)).forEach(covered::add);
                 }
             }

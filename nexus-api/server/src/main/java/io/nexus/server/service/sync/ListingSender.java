@@ -6,7 +6,6 @@ import io.nexus.server.service.directory.PoolDirectory;
 import io.nexus.statemachine.command.ListingStep.Action;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.FeatureLevel;
-import io.nexus.statemachine.model.ListingMark;
 import io.nexus.statemachine.rows.LearningRow;
 import java.util.Comparator;
 import java.util.List;
@@ -34,7 +33,7 @@ record ListingSender(Bng identity, long namesakeLeases) {
         List<Bng> identities = called.stream()
                 .sorted(Comparator.comparingLong(BngStatus::leases).reversed())
                 .flatMap(bng -> bng.identities().stream()
-                        .filter(identity -> ListingMark.isCalled(identity, label))
+                        .filter(identity -> identity.isCalled(label))
                         .limit(1))
                 .toList();
         RequestValidator.throwIfInvalid(
