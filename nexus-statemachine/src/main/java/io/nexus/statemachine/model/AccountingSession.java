@@ -71,6 +71,11 @@ public record AccountingSession(
         return new AccountingSession(state, bng, "", "", 0, 0, 0, seenAtMillis, expiresAtMillis);
     }
 
+    /** True if the entry is no session, but stores a {@link ListingMark}. */
+    public boolean isMark() {
+        return state == State.INHERITED && attempt != 0;
+    }
+
     public boolean isPending() {
         return state == State.PENDING || state == State.PENDING_CREATOR || state == State.PENDING_ADOPTER;
     }
@@ -91,7 +96,7 @@ public record AccountingSession(
     }
 
     public boolean isAt(Bng other) {
-        boolean hasOnlyLabel = state == State.INHERITED && !(ListingMark.isMark(this) && bng.hasAddress());
+        boolean hasOnlyLabel = state == State.INHERITED && !(isMark() && bng.hasAddress());
         return hasOnlyLabel ? other.hasLabel(bng.name()) : bng.mayBe(other);
     }
 

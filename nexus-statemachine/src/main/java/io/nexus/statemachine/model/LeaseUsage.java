@@ -3,6 +3,7 @@ package io.nexus.statemachine.model;
 import io.nexus.statemachine.model.AccountingSession.State;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -156,7 +157,7 @@ public record LeaseUsage(
         if (claims.needLevel5()) {
             return FeatureLevel.LEVEL_5;
         }
-        if (!claims.isNone() || ListingMark.untilMillis(this) != 0) {
+        if (!claims.isNone() || markedUntilMillis() != 0) {
             return FeatureLevel.LEVEL_4;
         }
         if (inferredAtMillis != 0 || importState != ImportState.UNTRACKED) {
@@ -188,7 +189,7 @@ public record LeaseUsage(
     public @Nullable AccountingSession latestUser() {
         AccountingSession latest = null;
         for (AccountingSession session : sessions) {
-            latest = session.isUser() && !ListingMark.isMark(session) ? session : latest;
+            latest = session.isUser() && !session.isMark() ? session : latest;
         }
         return latest;
     }
@@ -219,5 +220,26 @@ public record LeaseUsage(
             }
         }
         return false;
+    }
+
+    public List<ListingMark> marks() {
+        return sessions.stream()
+                .map(ListingMark::decode)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    /** True if a listing has shown a session on the address that need not be the holder's. */
+    public boolean hasMarkOfOtherLine() {
+        return marks().stream().anyMatch(mark -> !mark.isOfHolder());
+    }
+
+    /** Returns when the last mark lapses; 0 if there is none. Every change of a lease asks, so this is a plain loop. */
+    public long markedUntilMillis() {
+        long until = 0;
+        for (AccountingSession entry : sessions) {
+            until = entry.isMark() ? Math.max(until, entry.expiresAtMillis()) : until;
+        }
+        return until;
     }
 }

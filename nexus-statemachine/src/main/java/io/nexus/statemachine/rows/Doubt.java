@@ -29,9 +29,9 @@ public record Doubt(Kind kind, long fromMillis, long toMillis) {
         LeaseUsage usage = row instanceof AllocationRow lease
                 ? lease.usage()
                 : suspicion == null ? LeaseUsage.NONE : suspicion.lease().usage();
-        return usage.sessions().stream()
-                .filter(entry -> ListingMark.isMark(entry) && (suspicion != null || !ListingMark.isOfHolder(entry)))
-                .map(mark -> new Doubt(Kind.SUSPECT, mark.seenAtMillis(), mark.expiresAtMillis()))
+        return usage.marks().stream()
+                .filter(mark -> suspicion != null || !mark.isOfHolder())
+                .map(mark -> new Doubt(Kind.SUSPECT, mark.listedAtMillis(), mark.untilMillis()))
                 .toList();
     }
 

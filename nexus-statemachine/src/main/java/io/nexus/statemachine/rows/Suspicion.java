@@ -126,7 +126,7 @@ public record Suspicion(
 
     /** Returns the time until which a {@link ListingMark} keeps the address; 0 if it has none. */
     public long listedUntilMillis() {
-        return ListingMark.untilMillis(lease.usage());
+        return lease.usage().markedUntilMillis();
     }
 
     /** True if nothing but claims makes the address suspect. */
@@ -173,7 +173,7 @@ public record Suspicion(
     public long answerMillis() {
         long interval = lease.usage().sessions().isEmpty() ? lease.leaseMillis() / 3 : 0;
         for (AccountingSession session : lease.usage().sessions()) {
-            if (ListingMark.isMark(session)) {
+            if (session.isMark()) {
                 continue;
             }
             long longest = (session.expiresAtMillis() - session.seenAtMillis()) / 3;

@@ -60,7 +60,7 @@ public final class BngIndex {
         return Stream.concat(
                         Stream.ofNullable(suspicion).map(Suspicion::bng),
                         lease.usage().sessions().stream()
-                                .filter(ListingMark::isMark)
+                                .filter(AccountingSession::isMark)
                                 .map(AccountingSession::bng))
                 .toList();
     }
@@ -73,7 +73,7 @@ public final class BngIndex {
     public static boolean isMarked(@Nullable UnitRow row) {
         Suspicion suspicion = row == null ? null : row.suspicion();
         return row instanceof AllocationRow lease
-                ? ListingMark.untilMillis(lease.usage()) != 0
+                ? lease.usage().markedUntilMillis() != 0
                 : suspicion != null && suspicion.listedUntilMillis() != 0;
     }
 

@@ -4,7 +4,6 @@ import io.nexus.statemachine.allocator.session.ReportInterval;
 import io.nexus.statemachine.allocator.session.SessionLiveness;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.LeaseUsage;
-import io.nexus.statemachine.model.ListingMark;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +24,7 @@ final class IntervalHistogram {
                 ? 0
                 : TimeUnit.SECONDS.toMillis(binding.leaseSecondsMin()) / SessionLiveness.REPORTS_PER_LEASE;
         for (AccountingSession session : usage.sessions()) {
-            if (ListingMark.isMark(session)) {
+            if (session.isMark()) {
                 continue;
             }
             long measured = session.timing().intervalMillis();

@@ -42,7 +42,6 @@ import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.LeaseUsage.Binding;
-import io.nexus.statemachine.model.ListingMark;
 import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.SessionTiming;
@@ -184,8 +183,7 @@ public final class LoginHandler {
                         transaction.guard().liveness(unit.pool()))
                 : SuspectMatch.OTHER_LINE;
         if (suspicion.listedUntilMillis() != 0
-                && (match != SuspectMatch.OWN_LINE
-                        || ListingMark.mayBeOfOtherLine(suspicion.lease().usage()))) {
+                && (match != SuspectMatch.OWN_LINE || suspicion.lease().usage().hasMarkOfOtherLine())) {
             return SuspectMatch.OTHER_LINE;
         }
         return match == SuspectMatch.POSSIBLY_OWN && isNameShared && isRestartDisproved(unit, suspicion)
@@ -255,7 +253,7 @@ public final class LoginHandler {
             boolean isFixed = lease.row().type() == AllocType.PERMANENT
                     || pool.reservations().isConfigured(lease.unit());
             boolean isContested = pool.entry().spec().isShared(pool.plan().prefix(lease.unit()))
-                    || ListingMark.mayBeOfOtherLine(lease.row().usage())
+                    || lease.row().usage().hasMarkOfOtherLine()
                     || transaction.waits().keepsOut(lease, lease.row().holder().subscriber())
                     || (pool.hasCollision(lease.unit()) && pool.lostWrites().isUnverified(lease.row()));
             leases.add(new LoginRules.Lease(

@@ -16,89 +16,101 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 
 /**
- * Applies a report to an address with {@linkplain ListingMark marks}. The session rules see the row without them. Each mark that
- * the report has not settled then returns, so the holder's Stop does not free an address that another BNG has listed.
+ * Applies a report to an address with {@linkplain ListingMark marks}. The session rules see the row without them, and each mark then
+ * returns unless the report <em>settles</em> it, that is, gives newer news of the session that the listing has shown. The holder's Stop
+ * therefore does not free an address that another BNG has listed. Lives for one report.
  */
 final class MarkedReport {
-    private MarkedReport() {}
+    private final PoolReport input;
+    private final SessionReport report;
+    private final long unit;
+    private final long now;
+    /** The lease before the report, or the one that a suspect address remembers. */
+    private final AllocationRow before;
 
-    /** Runs the rules, which return true if the report has matched the lease. */
-    static void apply(PoolReport input, long unit, boolean isNamed, BooleanSupplier rules) {
+    MarkedReport(PoolReport input, long unit) {
+        this.input = input;
+        this.report = input.command.report();
+        this.unit = unit;
+        this.now = input.transaction.clockMillis();
+        this.before = Objects.requireNonNull(ListingMarks.leaseOf(state()));
+    }
+
+    /** Runs the session rules, which return true if the report has matched the lease. */
+    void apply(boolean namesAddress, BooleanSupplier rules) {
         ListingMarks marks = new ListingMarks(input.transaction);
-        UnitState state = input.transaction.unit(input.pool, unit);
-        AllocationRow before = Objects.requireNonNull(ListingMarks.leaseOf(state));
-        List<AccountingSession> taken = marks.take(state);
+        List<ListingMark> taken = marks.take(state());
         boolean hasMatched = rules.getAsBoolean();
-        boolean isKnownSession = any(
-                before.usage().sessions(),
-                session -> session.isReporting() && input.rules.matcher().isSameSession(session));
-        List<AccountingSession> own = filter(
-                before.usage().sessions(),
-                session -> hasMatched
-                        && session.isUser()
-                        && !ListingMark.isMark(session)
-                        && (session.isPending() || input.rules.matcher().isSameSession(session)));
-        for (AccountingSession mark : taken) {
-            UnitState after = input.transaction.unit(input.pool, unit);
-            boolean isOfAddress = isNamed || (hasMatched && (isKnownSession || ListingMark.isOfHolder(mark)));
-            long now = input.transaction.clockMillis();
-            long until = mark.expiresAtMillis();
-            if (isOfAddress && settles(input, mark, after, own)) {
-                // An older Event-Timestamp shows a replay or a slow clock. The listed session reports within a lease
-                // time.
-                boolean mayBeReplay = !input.command.report().is(SessionReport.Flag.STOP)
-                        && input.latestMillis(before) + SessionTracker.CLOCK_SLACK_MILLIS < mark.seenAtMillis();
-                until = mayBeReplay ? Math.min(until, now + input.leaseMillis(before)) : now;
-            }
+        boolean isKnownSession =
+                any(before.usage().sessions(), session -> session.isReporting() && isSameSession(session));
+        for (ListingMark mark : taken) {
+            boolean isAboutAddress = namesAddress || (hasMatched && (isKnownSession || mark.isOfHolder()));
+            long until = isAboutAddress && settles(mark, hasMatched) ? settledUntilMillis(mark) : mark.untilMillis();
             if (until > now) {
-                AllocationRow lease = ListingMarks.leaseOf(after);
-                boolean isOfHolder =
-                        ListingMark.isOfHolder(mark) && lease != null && lease.generation() == before.generation();
-                marks.add(after, ListingMark.of(mark.bng(), isOfHolder, mark.seenAtMillis(), until), "");
+                AllocationRow lease = ListingMarks.leaseOf(state());
+                boolean isSameLease = lease != null && lease.generation() == before.generation();
+                marks.add(
+                        state(),
+                        new ListingMark(mark.bng(), mark.isOfHolder() && isSameLease, mark.listedAtMillis(), until),
+                        "");
             }
         }
     }
 
-    /** While the pool learns, a Stop may come from the lost period without saying so. */
-    private static boolean settles(
-            PoolReport input, AccountingSession mark, UnitState after, List<AccountingSession> own) {
-        SessionReport report = input.command.report();
-        boolean isFromBng = mark.bng().mayBe(report.bng())
-                || report.bng()
-                        .isCalled(mark.bng().hasAddress() ? "" : mark.bng().name());
-        if (!isFromBng || !input.showsUse(after)) {
-            return false;
+    private boolean settles(ListingMark mark, boolean hasMatched) {
+        boolean isFromListedBng = mark.bng().mayBe(report.bng())
+                || (!mark.bng().hasAddress() && report.bng().isCalled(mark.bng().name()));
+        if (!isFromListedBng || !input.showsUse(state())) {
+            return false; // the report is another BNG's, follows its own Stop, or is older than a lease time
         }
-        if (!report.is(SessionReport.Flag.STOP)) {
-            return after.isAllocated()
-                    && input.timer.sentAtMillis() + SessionTracker.CLOCK_SLACK_MILLIS >= mark.seenAtMillis();
+        if (report.is(SessionReport.Flag.STOP)) {
+            return endsListedSession(mark, hasMatched);
         }
-        boolean isPart = report.is(SessionReport.Flag.SERVICE)
+        // From now on, the lease and its reports protect the address.
+        return state().isAllocated()
+                && input.timer.sentAtMillis() + SessionTracker.CLOCK_SLACK_MILLIS >= mark.listedAtMillis();
+    }
+
+    private boolean endsListedSession(ListingMark mark, boolean hasMatched) {
+        ReportTiming timing = report.timing();
+        if (timing == null || input.timer.sentAtMillis() < mark.listedAtMillis()) {
+            return false; // the listing may show a later session
+        }
+        boolean endsOnlyPart = report.is(SessionReport.Flag.SERVICE)
                 || !(report.parentId().isEmpty() || report.parentId().equals(report.sessionId()));
-        return input.timer.sentAtMillis() >= mark.seenAtMillis()
-                && followsListing(input, mark, own)
-                && (ListingMark.isOfHolder(mark)
-                        || !(isPart || input.pool.lostWrites().isLearning()));
+        if (!mark.isOfHolder() && (endsOnlyPart || input.pool.lostWrites().isLearning())) {
+            return false; // the unknown session may go on, or the Stop may come from the lost period without saying so
+        }
+        List<AccountingSession> stopped = filter(
+                before.usage().sessions(),
+                session -> session.isUser() && !session.isMark() && (session.isPending() || isSameSession(session)));
+        if (mark.isOfHolder()
+                && hasMatched
+                && !stopped.isEmpty()) { // the holder's login has shown the offset of the BNG's clock
+            return any(
+                    stopped,
+                    session -> timing.latestMillis(now, session.timing().clockOffsetMillis()) >= mark.listedAtMillis());
+        }
+        // Any other Stop needs an Event-Timestamp. It may be a replay, because a missing Acct-Delay-Time reads as 0.
+        return timing.eventMillis() >= mark.listedAtMillis()
+                && timing.eventMillis() <= now + SessionTracker.CLOCK_SLACK_MILLIS;
     }
 
     /**
-     * True if the Stop ends the holder's listed session, or if its Event-Timestamp lies between the mark and now. Any other Stop
-     * may be a replay from an earlier session on the address, because a missing Acct-Delay-Time reads as 0.
-     *
-     * @param own the lease's sessions and logins that the Stop may end
+     * A settled mark ends now. If the Event-Timestamp of a Start or Interim-Update is older than the listing, it is a replay or the clock
+     * is slow. The mark then lasts for at most a lease time, in which the listed session reports.
      */
-    private static boolean followsListing(PoolReport input, AccountingSession mark, List<AccountingSession> own) {
-        ReportTiming timing = input.command.report().timing();
-        long now = input.transaction.clockMillis();
-        if (timing == null) {
-            return false;
-        }
-        if (ListingMark.isOfHolder(mark) && !own.isEmpty()) {
-            return any(
-                    own,
-                    session -> timing.latestMillis(now, session.timing().clockOffsetMillis()) >= mark.seenAtMillis());
-        }
-        return timing.eventMillis() >= mark.seenAtMillis()
-                && timing.eventMillis() <= now + SessionTracker.CLOCK_SLACK_MILLIS;
+    private long settledUntilMillis(ListingMark mark) {
+        boolean mayBeReplay = !report.is(SessionReport.Flag.STOP)
+                && input.latestMillis(before) + SessionTracker.CLOCK_SLACK_MILLIS < mark.listedAtMillis();
+        return mayBeReplay ? Math.min(mark.untilMillis(), now + input.leaseMillis(before)) : now;
+    }
+
+    private boolean isSameSession(AccountingSession session) {
+        return input.rules.matcher().isSameSession(session);
+    }
+
+    private UnitState state() {
+        return input.transaction.unit(input.pool, unit);
     }
 }

@@ -171,7 +171,7 @@ public final class ReportHandler {
             return;
         }
         int earlierMatches = matches.size();
-        MarkedReport.apply(input, unit, reference == Reference.NAMED, () -> {
+        new MarkedReport(input, unit).apply(reference == Reference.NAMED, () -> {
             applyAndRecord(commandId, transaction.unit(pool, unit), reference);
             return matches.size() > earlierMatches;
         });

@@ -9,7 +9,6 @@ import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LeaseUsage;
-import io.nexus.statemachine.model.ListingMark;
 import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.AllocationRow;
@@ -203,8 +202,7 @@ public class LoginRules {
      */
     public final boolean isOtherLineOnline(AllocationRow lease, boolean isNameShared, SessionLiveness liveness) {
         boolean isOverdue = lease.usage().binding() != null
-                && !lease.usage()
-                        .isInUse(session -> !ListingMark.isMark(session) && !session.hasLapsed(liveness.nowMillis()));
+                && !lease.usage().isInUse(session -> !session.isMark() && !session.hasLapsed(liveness.nowMillis()));
         return !isOverdue
                 && matcher.match(lease, isNameShared, true, liveness.withoutMissedStarts())
                         .isOtherLine();

@@ -220,7 +220,8 @@ public class SessionLiveness {
             return false;
         }
         // The holder's mark counts as a report, but its deadline says nothing about the interval.
-        boolean isListed = ListingMark.isMark(session) && ListingMark.isOfHolder(session);
+        ListingMark mark = ListingMark.decode(session);
+        boolean isListed = mark != null && mark.isOfHolder();
         boolean isDue = isListed || session.isPending() || session.timing().hasUpdated() || bng.observedMillis() > 0;
         long requested = isListed ? 0 : (session.expiresAtMillis() - session.seenAtMillis()) / REPORTS_PER_LEASE;
         long interval = Math.max(

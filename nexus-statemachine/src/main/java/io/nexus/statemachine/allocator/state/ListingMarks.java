@@ -28,13 +28,13 @@ public record ListingMarks(BatchTransaction transaction) {
     }
 
     /** Removes the unit's marks, and returns them. */
-    public List<AccountingSession> take(UnitState unit) {
+    public List<ListingMark> take(UnitState unit) {
         AllocationRow lease = leaseOf(unit);
-        if (lease == null || ListingMark.untilMillis(lease.usage()) == 0) {
+        if (lease == null || lease.usage().markedUntilMillis() == 0) {
             return List.of();
         }
-        remove(unit, ListingMark::isMark);
-        return filter(lease.usage().sessions(), ListingMark::isMark);
+        remove(unit, AccountingSession::isMark);
+        return lease.usage().marks();
     }
 
     /** Removes marks or sessions from a lease or suspect address. */
@@ -46,16 +46,16 @@ public record ListingMarks(BatchTransaction transaction) {
     }
 
     /** Marks a unit. A free or held one becomes suspect under this user name, which may be empty, and a strict quarantine is extended. */
-    public void add(UnitState unit, AccountingSession mark, String subscriber) {
+    public void add(UnitState unit, ListingMark mark, String subscriber) {
         AllocationRow lease = leaseOf(unit);
         FormerRow former = unit.former();
         if (lease != null) {
             List<AccountingSession> sessions = new ArrayList<>(lease.usage().sessions());
-            sessions.add(0, mark);
+            sessions.add(0, mark.encode());
             if (sessions.size() > LeaseUsage.SESSIONS_MAX) {
                 SessionList full = new SessionList(
                         lease.usage(), transaction.guard().liveness(unit.pool()).withoutInference());
-                full.add(mark);
+                full.add(mark.encode());
                 sessions = full.toUsage(lease.usage().binding()).sessions();
             }
             write(unit, lease.usage(), sessions);
@@ -63,9 +63,9 @@ public record ListingMarks(BatchTransaction transaction) {
             transaction.addFormer(unit, suspect(unit, mark, subscriber));
         } else if (!former.kind().isStrictQuarantine()) {
             transaction.setFormer(unit, former, suspect(unit, mark, subscriber));
-        } else if (former.freeAtMillis() < mark.expiresAtMillis()) {
+        } else if (former.freeAtMillis() < mark.untilMillis()) {
             transaction.setFormer(
-                    unit, former, former.withQuarantine(mark.expiresAtMillis() - former.endedAtMillis(), false));
+                    unit, former, former.withQuarantine(mark.untilMillis() - former.endedAtMillis(), false));
         }
     }
 
@@ -77,7 +77,7 @@ public record ListingMarks(BatchTransaction transaction) {
     }
 
     /** Without its mark, the row is that of a probable end. */
-    private FormerRow suspect(UnitState unit, AccountingSession mark, String subscriber) {
+    private FormerRow suspect(UnitState unit, ListingMark mark, String subscriber) {
         PoolState pool = unit.pool();
         long now = transaction.clockMillis();
         Identity user = Identity.of(
@@ -90,7 +90,7 @@ public record ListingMarks(BatchTransaction transaction) {
                 .at(at.isPossible() ? at : Attachment.NONE)
                 .expiresAt(now + leaseMillis(pool))
                 .leaseTime(leaseMillis(pool))
-                .usage(new LeaseUsage(null, List.of(mark)))
+                .usage(new LeaseUsage(null, List.of(mark.encode())))
                 .build();
         return new FormerRow(
                 FormerRow.Kind.RESTING,

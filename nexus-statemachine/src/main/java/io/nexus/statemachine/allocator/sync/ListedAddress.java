@@ -113,7 +113,7 @@ final class ListedAddress {
         if (unit.isAllocated() && !pool.lostWrites().isUnverified(unit.row())) {
             return Verdict.CONFLICT;
         }
-        return any(own, ListingMark::isMark) || pool.widePrefixes().covers(unit.unit())
+        return any(own, AccountingSession::isMark) || pool.widePrefixes().covers(unit.unit())
                 ? Verdict.PROTECTED
                 : Verdict.ONLY_BNG;
     }
@@ -142,9 +142,10 @@ final class ListedAddress {
         if (verdict != Verdict.RECENT && !isKept) {
             long now = transaction.clockMillis();
             long millis = Math.max(transaction.guard().silenceMillis(), ListingMarks.leaseMillis(pool));
-            boolean wasInDoubt = any(own, entry -> ListingMark.isMark(entry) && !ListingMark.isOfHolder(entry));
+            boolean wasInDoubt =
+                    own.stream().map(ListingMark::decode).anyMatch(mark -> mark != null && !mark.isOfHolder());
             removeOwnMark();
-            marks.add(unit, ListingMark.of(step.bng(), isOfHolder && !wasInDoubt, now, now + millis), name);
+            marks.add(unit, new ListingMark(step.bng(), isOfHolder && !wasInDoubt, now, now + millis), name);
         }
         return verdict;
     }
@@ -154,13 +155,13 @@ final class ListedAddress {
         return pool.optedIn().get(step.label()) != null
                 && verdict != Verdict.CONFLICT
                 && any(own, session -> session.isUser() && isOnTime(session))
-                && !any(own, ListingMark::isMark);
+                && !any(own, AccountingSession::isMark);
     }
 
     private void removeOwnMark() {
-        if (any(own, ListingMark::isMark)) {
+        if (any(own, AccountingSession::isMark)) {
             transaction.notes().marksEnded(pool, unit.unit(), Objects.requireNonNull(unit.currentRow()));
-            marks.remove(unit, entry -> ListingMark.isMark(entry) && own.contains(entry));
+            marks.remove(unit, entry -> entry.isMark() && own.contains(entry));
         }
     }
 
@@ -168,7 +169,7 @@ final class ListedAddress {
         String gateway = row.attachment().gateway();
         boolean isAtBng = row.usage().latestUser() == null
                 ? gateway.isEmpty() || isAttached(row)
-                : any(own, session -> session.isUser() && !ListingMark.isMark(session));
+                : any(own, session -> session.isUser() && !session.isMark());
         return isAtBng
                 && (UserNames.areRelated(row.holder().subscriber(), name)
                         || isMac(name, row.mac())
@@ -283,7 +284,7 @@ final class ListedAddress {
         if (unit.isAllocated()) {
             return !own.isEmpty() || (isAttached(lease) && lease.usage().hasImportedSession() && mayEnd(lease));
         }
-        return any(own, ListingMark::isMark) || hasInferredEndAtBng();
+        return any(own, AccountingSession::isMark) || hasInferredEndAtBng();
     }
 
     private boolean hasInferredEndAtBng() {
@@ -291,9 +292,7 @@ final class ListedAddress {
         return !suspicion.cause().isProbable()
                 && suspicion.bng().isCalled(step.label())
                 && suspicion.lease().claims().all().isEmpty()
-                && !any(
-                        suspicion.lease().usage().sessions(),
-                        session -> !own.contains(session) && !ListingMark.isMark(session));
+                && !any(suspicion.lease().usage().sessions(), session -> !own.contains(session) && !session.isMark());
     }
 
     /** Most addresses of a regular table are unchanged. Saying so in the scan spares them two further reads. */
@@ -385,16 +384,14 @@ final class ListedAddress {
     /** True if only a listing has shown the BNG's use of the address. */
     private boolean hasOnlyMarks() {
         return !own.isEmpty()
-                && own.stream().allMatch(ListingMark::isMark)
+                && own.stream().allMatch(AccountingSession::isMark)
                 && !Objects.requireNonNull(lease).usage().hasImportedSession();
     }
 
     /** The suspect address remembers the sessions, so that a report can resume the lease, and keeps the marks of other BNGs. */
     private void endSessions(List<AccountingSession> ended) {
         AllocationRow row = unit.row();
-        boolean isOfBng = any(
-                        ended,
-                        session -> session.state() != AccountingSession.State.FOREIGN && !ListingMark.isMark(session))
+        boolean isOfBng = any(ended, session -> session.state() != AccountingSession.State.FOREIGN && !session.isMark())
                 || (isAttached(row) && row.usage().hasImportedSession());
         marks.remove(unit, ended::contains);
         if (isOfBng && mayEnd(row) && unit.row().usage().latestUser() == null) {

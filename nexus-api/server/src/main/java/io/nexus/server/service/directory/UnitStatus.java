@@ -82,9 +82,9 @@ public record UnitStatus(Cause cause, Suspicion.@Nullable Cause suspicion, Strin
         if (until <= seconds(former.endedAtMillis()) || until <= hold.untilSeconds) {
             return hold;
         }
-        Bng bng = suspicion.lease().usage().sessions().stream()
-                .filter(mark -> ListingMark.isMark(mark) && mark.expiresAtMillis() >= former.reusableAtMillis())
-                .map(mark -> mark.bng())
+        Bng bng = suspicion.lease().usage().marks().stream()
+                .filter(mark -> mark.untilMillis() >= former.reusableAtMillis())
+                .map(ListingMark::bng)
                 .findFirst()
                 .orElse(suspicion.bng());
         return new UnitStatus(

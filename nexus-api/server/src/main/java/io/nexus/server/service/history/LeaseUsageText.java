@@ -2,7 +2,6 @@ package io.nexus.server.service.history;
 
 import io.nexus.server.service.access.Scope;
 import io.nexus.statemachine.model.AccountingSession;
-import io.nexus.statemachine.model.ListingMark;
 import io.nexus.statemachine.rows.AllocationRow;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +42,7 @@ final class LeaseUsageText {
             case OPEN, STOPPED -> "session" + id + where;
             case PENDING, PENDING_CREATOR, PENDING_ADOPTER -> "login" + id + where + " has not reported yet";
             case INHERITED ->
-                ListingMark.isMark(session)
+                session.isMark()
                         ? "protected by a session listing" + where
                         : "sessions from before the first report may exist";
             case OVERFLOW -> "further sessions are not listed";

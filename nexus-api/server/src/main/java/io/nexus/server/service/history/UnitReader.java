@@ -18,7 +18,6 @@ import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Ids;
-import io.nexus.statemachine.model.ListingMark;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.StaticOrigin;
@@ -388,8 +387,7 @@ public final class UnitReader {
                 : suspicion.bng().describe();
         long reservedUntil = former.reusableAtMillis() > nowMillis ? former.reusableAtMillis() : 0;
         if (suspicion.listedUntilMillis() > nowMillis) {
-            String listedAt = suspicion.lease().usage().sessions().stream()
-                    .filter(ListingMark::isMark)
+            String listedAt = suspicion.lease().usage().marks().stream()
                     .map(mark -> mark.bng().describe())
                     .collect(Collectors.joining(" and "));
             return new Description(
