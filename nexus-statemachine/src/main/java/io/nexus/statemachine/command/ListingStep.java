@@ -54,12 +54,12 @@ public record ListingStep(
 
     @Override
     public int requiredFeatureLevel() {
-        if (action == Action.END_MARKS || action == Action.SCAN_WAITING) {
-            return FeatureLevel.LEVEL_6;
-        }
-        return periodMillis != 0 || action.compareTo(Action.COUNT_TABLE) >= 0
-                ? FeatureLevel.LEVEL_5
-                : FeatureLevel.LEVEL_4;
+        return switch (action) {
+            case END_MARKS, SCAN_WAITING -> FeatureLevel.LEVEL_6;
+            case COUNT_TABLE, SKIP_TABLE, OPT_OUT -> FeatureLevel.LEVEL_5;
+            case BEGIN, SCAN, COMPARE, PROTECT, STOP_AWAITING, END_MISSING, END_REPLACED ->
+                periodMillis == 0 ? FeatureLevel.LEVEL_4 : FeatureLevel.LEVEL_5;
+        };
     }
 
     /** The order is part of the durable format. */
@@ -96,6 +96,10 @@ public record ListingStep(
             return this == BEGIN || this == SCAN || this == COMPARE || this == SCAN_WAITING;
         }
 
+        public boolean needsToken() {
+            return this != BEGIN && this != OPT_OUT;
+        }
+
         public boolean needsCompleteListing() {
             return !isReadOnly() && this != PROTECT;
         }
@@ -104,15 +108,23 @@ public record ListingStep(
     /** An address, with the listing's user name or an empty one. */
     public record Entry(Prefix address, String subscriber) {}
 
-    /** The order is part of the peer protocol. {@code bng.proto} explains the names, which are part of the API. */
+    /** The order is part of the peer protocol. The names are part of the API. */
     public enum Verdict {
+        /** The listing shows the holder of the lease. */
         AGREED,
+        /** No verified lease has the listed address, but an earlier listing or a wider prefix protects it. */
         PROTECTED,
+        /** No verified lease has the listed address, and nothing protects it for this BNG. */
         ONLY_BNG,
+        /** Another BNG or subscriber has the listed address, or reports it too. */
         CONFLICT,
+        /** The use may have begun or ended after the listing. */
         RECENT,
+        /** The listing lacks a session that is older than the listing and has reported since. */
         REPORTED_SINCE,
+        /** The session on a scanned address reports on time. */
         ON_TIME,
+        /** No session on a scanned address reports on time. */
         OVERDUE,
         ENDED,
         /** AGREED, for a lease that is newer than the writes that a learning pool has lost. The API calls it AGREED too. */

@@ -77,6 +77,6 @@ record SegmentListingHandler(SegmentState state, SessionTables tables) {
         return (own != null && own.usesPool())
                 || pool.bngs().knows(bng -> bng.isCalled(label))
                 || !pool.gatewayIds().unitsOf(label).isEmpty()
-                || ListingHandler.awaits(pool, label);
+                || pool.lostWrites().follows(bng -> bng.isCalled(label));
     }
 }
