@@ -8,7 +8,6 @@ import static io.nexus.statemachine.model.UserNames.areRelated;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
-import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SentNames;
@@ -21,24 +20,13 @@ import java.util.Objects;
 /**
  * Decides whether the session of an accounting report belongs to the line of a lease. Pure.
  *
- * <p>The first {@link ReportRule} that applies decides. Those in brackets say no.
- *
- * <ol>
- *   <li>A lease that is not bound to a line yet: IMPORTED_SAME_LINE, (IMPORTED_OTHER_LINE).
- *   <li>The session: SAME_CLASS, (OTHER_NAME), SAME_SESSION_ID, (OTHER_ADDRESS), RELATED_SESSION.
- *   <li>The line: (OTHER_CIRCUIT), (OTHER_LINE), LINE_OF_OTHER_LEASE, SAME_LINE, ONLY_LEASE.
- *   <li>The reported address: SAME_NAME, ANONYMOUS_LOGIN, STANDBY_TAKEOVER.
- *   <li>(NO_PROOF).
- * </ol>
+ * <p>{@link #match} tries the strongest evidence first: the session, then the line, and last the reported address with the user name.
  */
-public class ReportMatcher {
-    private static final List<ReportRule> ORDER = List.of(ReportRule.values());
+public class ReportMatcher extends SessionMatcher {
     private static final long LOGIN_TO_START_MILLIS_MAX = 60_000;
 
-    protected final SessionReport report;
-
     public ReportMatcher(SessionReport report) {
-        this.report = report;
+        super(report);
     }
 
     /** How the packet refers to a lease. */
@@ -78,52 +66,101 @@ public class ReportMatcher {
                     ? ReportRule.IMPORTED_SAME_LINE
                     : ReportRule.IMPORTED_OTHER_LINE;
         }
-        List<AccountingSession> own = filter(lease.usage().sessions(), session -> session.state() != State.FOREIGN);
+        List<AccountingSession> own = ownSessions(lease);
         AccessLine line = binding.line();
         boolean ignoresRemoteId = hasOnlyNewRemoteId(line, own)
                 || (differsOnlyInRemoteId(line) && reference.isNamed() && gotAddressFrom(lease, line, own));
-        AccessLine other = ignoresRemoteId ? line : report.line();
-        String holder = lease.holder().subscriber();
-        boolean isNamed = reference.isNamed();
-        boolean isSameName = holder.equals(report.subscriber());
-        boolean isResolved = report.is(Flag.RESOLVED);
-        boolean isContradicted = line.isContradictedBy(other);
-        boolean isAtBng = own.isEmpty()
-                ? report.bng().hasLabel(lease.attachment().gateway())
-                : any(own, session -> session.isAt(report.bng())) || (isNamed && wasTakenForEnded(lease, line));
-        for (ReportRule rule : ORDER) {
-            boolean applies = switch (rule) {
-                case SAME_CLASS -> report.login() != 0 && any(own, session -> session.login() == report.login());
-                case OTHER_NAME -> !isNamed && !isSameName && !isLinkOf(own);
-                case SAME_SESSION_ID ->
-                    !report.sessionId().isEmpty()
-                            && any(own, this::isSameSession)
-                            && (isNamed ? !isFromOtherDevice(line) : !isContradicted);
-                case OTHER_ADDRESS -> reference == Reference.REPLACED;
-                // The links of a bundle come over different lines.
-                case RELATED_SESSION -> (any(own, this::isRelative) && (isNamed || !isContradicted)) || isLinkOf(own);
-                case OTHER_CIRCUIT -> AccessLine.differ(line.agentCircuit(), other.agentCircuit());
-                case OTHER_LINE -> isContradicted;
-                case LINE_OF_OTHER_LEASE ->
-                    !isNamed && isResolved && line.equals(other) && (isAtBng || mayBeAtStandby(line));
-                case SAME_LINE ->
-                    isAtBng && line.isConfirmedBy(other) && (beganDuring(lease) || !mayBeOfOtherUser(lease));
-                case ONLY_LEASE ->
-                    isAtBng
-                            && reference == Reference.ONLY_LEASE
-                            && (line.isUnknown() || (other.isUnknown() && !isResolved));
-                case SAME_NAME -> isNamed && isAtBng && areRelated(holder, report.subscriber());
-                case ANONYMOUS_LOGIN -> isNamed && isAtBng && line.isUnknown() && startsAnonymousLogin(own);
-                case STANDBY_TAKEOVER ->
-                    isNamed && isSameName && (own.isEmpty() || line.hasSameDevice(other) || any(own, this::hasSameId));
-                // The caller decides the first of these, and this method decides the others above and below.
-                case OTHER_LINE_AFTER_LOSS, IMPORTED_SAME_LINE, IMPORTED_OTHER_LINE, NO_PROOF -> false;
-            };
-            if (applies) {
-                return rule;
-            }
+        Comparison comparison = new Comparison(lease, reference, own, line, ignoresRemoteId ? line : report.line());
+        ReportRule rule = matchSession(comparison);
+        if (rule == ReportRule.NO_PROOF) {
+            rule = matchLine(comparison);
         }
-        return ReportRule.NO_PROOF;
+        return rule == ReportRule.NO_PROOF && reference.isNamed() ? matchNamedAddress(comparison) : rule;
+    }
+
+    /** A lease with its own sessions and its line, and the line that the report shows. */
+    private record Comparison(
+            AllocationRow lease,
+            Reference reference,
+            List<AccountingSession> own,
+            AccessLine line,
+            AccessLine reported) {}
+
+    private ReportRule matchSession(Comparison with) {
+        boolean isNamed = with.reference.isNamed();
+        boolean isOtherLine = with.line.isContradictedBy(with.reported);
+        if (report.login() != 0 && any(with.own, session -> session.login() == report.login())) {
+            return ReportRule.SAME_CLASS;
+        }
+        if (!isNamed && !hasHoldersName(with.lease) && !isLinkOf(with.own)) {
+            return ReportRule.OTHER_NAME;
+        }
+        // A BNG may reuse a session id. With the address as further evidence, only another device shows that.
+        if (!report.sessionId().isEmpty()
+                && any(with.own, this::isSameSession)
+                && !(isNamed ? isFromOtherDevice(with.line) : isOtherLine)) {
+            return ReportRule.SAME_SESSION_ID;
+        }
+        if (with.reference == Reference.REPLACED) {
+            return ReportRule.OTHER_ADDRESS;
+        }
+        // The links of a bundle come over different lines.
+        boolean isRelated = (any(with.own, this::isRelative) && (isNamed || !isOtherLine)) || isLinkOf(with.own);
+        return isRelated ? ReportRule.RELATED_SESSION : ReportRule.NO_PROOF;
+    }
+
+    private ReportRule matchLine(Comparison with) {
+        if (AccessLine.differ(with.line.agentCircuit(), with.reported.agentCircuit())) {
+            return ReportRule.OTHER_CIRCUIT;
+        }
+        if (with.line.isContradictedBy(with.reported)) {
+            return ReportRule.OTHER_LINE;
+        }
+        boolean isAtBng = isAtBngOfLease(with);
+        boolean hasLineOfOtherLease = report.is(Flag.RESOLVED);
+        if (!with.reference.isNamed()
+                && hasLineOfOtherLease
+                && with.line.equals(with.reported)
+                && (isAtBng || mayBeAtStandby(with.line))) {
+            return ReportRule.LINE_OF_OTHER_LEASE;
+        }
+        if (!isAtBng) {
+            return ReportRule.NO_PROOF; // the lines of two BNGs may have equal attributes
+        }
+        if (with.line.isConfirmedBy(with.reported) && (beganDuring(with.lease) || !mayBeOfOtherUser(with.lease))) {
+            return ReportRule.SAME_LINE;
+        }
+        boolean lacksLine = with.line.isUnknown() || (with.reported.isUnknown() && !hasLineOfOtherLease);
+        return with.reference == Reference.ONLY_LEASE && lacksLine ? ReportRule.ONLY_LEASE : ReportRule.NO_PROOF;
+    }
+
+    /** Decides for a report that names the lease's address, and whose line neither confirms nor contradicts the lease's. */
+    private ReportRule matchNamedAddress(Comparison with) {
+        boolean isAtBng = isAtBngOfLease(with);
+        if (isAtBng && areRelated(with.lease.holder().subscriber(), report.subscriber())) {
+            return ReportRule.SAME_NAME;
+        }
+        if (isAtBng && with.line.isUnknown() && startsAnonymousLogin(with.own)) {
+            return ReportRule.ANONYMOUS_LOGIN;
+        }
+        boolean mayContinueSession =
+                with.own.isEmpty() || with.line.hasSameDevice(with.reported) || any(with.own, this::hasSameId);
+        return hasHoldersName(with.lease) && mayContinueSession ? ReportRule.STANDBY_TAKEOVER : ReportRule.NO_PROOF;
+    }
+
+    private boolean isAtBngOfLease(Comparison with) {
+        return with.own.isEmpty()
+                ? report.bng().hasLabel(with.lease.attachment().gateway())
+                : any(with.own, session -> session.isAt(report.bng()))
+                        || (with.reference.isNamed() && wasTakenForEnded(with.lease, with.line));
+    }
+
+    private boolean hasHoldersName(AllocationRow lease) {
+        return lease.holder().subscriber().equals(report.subscriber());
+    }
+
+    private static List<AccountingSession> ownSessions(AllocationRow lease) {
+        return filter(lease.usage().sessions(), session -> session.state() != State.FOREIGN);
     }
 
     /**
@@ -178,32 +215,32 @@ public class ReportMatcher {
 
     /**
      * True if the lease's sessions report under another user name, and no MAC address, circuit id or IMSI agrees. Users can
-     * share all other attributes: a VPN gateway may send the Calling-Station-Id {@code pptpd} for everyone. A RADIUS server may
-     * replace a login's name, so the name shows nothing before the first report, or while a login without a session id waits,
-     * unless the session began long after that login.
-     * A report without a session id may come from the open session under a new name.
+     * share all other attributes: a VPN gateway may send the Calling-Station-Id {@code pptpd} for everyone.
      */
     public boolean mayBeOfOtherUser(AllocationRow lease) {
         String holder = lease.holder().subscriber();
         AccessLine line = lease.usage().lines().get(0);
         ReportTiming timing = Objects.requireNonNull(report.timing());
         AccessLine other = report.line();
-        if (report.sessionId().isEmpty()
-                || areRelated(holder, report.subscriber())
+        if (report.sessionId().isEmpty()) {
+            return false; // the report may come from the open session under a new name
+        }
+        if (areRelated(holder, report.subscriber())
                 || line.hasSameDevice(other)
                 || AccessLine.agree(line.agentCircuit(), other.agentCircuit())
                 || AccessLine.agree(line.imsi(), other.imsi())) {
             return false;
         }
-        List<AccountingSession> own = filter(lease.usage().sessions(), session -> session.state() != State.FOREIGN);
-        String name = sentName(timing.names(), report.subscriber());
+        List<AccountingSession> own = ownSessions(lease);
         boolean hasReported = any(own, session -> session.state() == State.OPEN);
-        return (hasReported || any(own, AccountingSession::isPending))
-                && !any(
-                        own,
-                        session -> mayFollow(session)
-                                && (!hasReported || session.id().isEmpty()))
-                && !any(own, session -> areRelated(sentName(session.timing().names(), holder), name));
+        if (!hasReported && !any(own, AccountingSession::isPending)) {
+            return false; // the lease has no name to compare with
+        }
+        if (any(own, login -> mayFollow(login) && (!hasReported || login.id().isEmpty()))) {
+            return false; // this may be the first report of that login, whose name a RADIUS server has replaced
+        }
+        String name = sentName(timing.names(), report.subscriber());
+        return !any(own, session -> areRelated(sentName(session.timing().names(), holder), name));
     }
 
     /**
@@ -259,10 +296,6 @@ public class ReportMatcher {
                         && all(sessions, other -> other.loginAtMillis() <= own.loginAtMillis()));
     }
 
-    private boolean hasSameId(AccountingSession session) {
-        return !session.id().isEmpty() && session.id().equals(report.sessionId());
-    }
-
     /**
      * True if the packet cannot just as well be about another line of the user name. Otherwise it keeps the lease alive, but
      * must not claim a login, because its Stop would then free the address of that other line.
@@ -287,79 +320,6 @@ public class ReportMatcher {
                         || AccessLine.agree(line.bearer(), other.bearer()));
     }
 
-    /** True if the entry is the reporting session itself, or its login under the same id. */
-    public boolean isSameSession(AccountingSession session) {
-        if (!session.id().equals(report.sessionId())
-                || !(session.bng().mayBe(report.bng())
-                        || hasChangedNasAddress(session)
-                        || hasChangedNasIdentifier(session))) {
-            return false;
-        }
-        if (report.sessionId().isEmpty()) {
-            return session.state() == State.OPEN;
-        }
-        return session.state() != State.FOREIGN;
-    }
-
-    /**
-     * True if the session goes on with its Class at a BNG of the same name, whose address has changed with its route. A Stop
-     * does not count, because it may come from a BNG whose standby has taken the session over.
-     */
-    protected boolean hasChangedNasAddress(AccountingSession session) {
-        return goesOnWithClass(session)
-                && session.bng().name().equals(report.bng().name());
-    }
-
-    /**
-     * True if the session's BNG has kept its NAS address under a new name. A standby may share that address, so the packets must come
-     * from it, or the session must go on with its Class.
-     */
-    protected boolean hasChangedNasIdentifier(AccountingSession session) {
-        Bng before = session.bng();
-        Bng now = report.bng();
-        return now.hasAddress()
-                && before.ipv4().equals(now.ipv4())
-                && before.ipv6().equals(now.ipv6())
-                && ((before.isSentFromNasAddress() && now.isSentFromNasAddress()) || goesOnWithClass(session));
-    }
-
-    private boolean goesOnWithClass(AccountingSession session) {
-        return report.login() != 0 && session.login() == report.login() && !report.is(Flag.STOP);
-    }
-
-    /** True if the entry lists the reporting session as another line's. */
-    public boolean isForeignEntry(AccountingSession session) {
-        return session.state() == State.FOREIGN
-                && session.id().equals(report.sessionId())
-                && session.isAt(report.bng());
-    }
-
-    /** True for a link of a multilink bundle. */
-    public boolean followsBundle() {
-        return report.links() > 0;
-    }
-
-    /** True if the sessions include a link of the report's multilink bundle, whose addresses all links use, named or not. */
-    public boolean isLinkOf(List<AccountingSession> sessions) {
-        return followsBundle() && any(sessions, session -> session.links() > 0 && isSibling(session));
-    }
-
-    /** True if the entry is the parent of the reporting session. */
-    boolean isParent(AccountingSession session) {
-        return !report.parentId().isEmpty()
-                && session.state() != State.FOREIGN
-                && session.id().equals(report.parentId())
-                && session.bng().mayBe(report.bng());
-    }
-
-    /** True if the entry has the same parent or bundle as the reporting session. */
-    boolean isSibling(AccountingSession session) {
-        return !report.parentId().isEmpty()
-                && session.state() != State.FOREIGN
-                && session.related().equals(report.parentId())
-                && session.bng().mayBe(report.bng());
-    }
-
     /** The logins and BNGs of displaced lines do not count, because the lease is bound to the line whose Start is due. */
     private boolean startsAnonymousLogin(List<AccountingSession> sessions) {
         List<AccountingSession> own = filter(sessions, session -> !session.isDisplaced());
@@ -374,12 +334,5 @@ public class ReportMatcher {
     /** True unless the login and the report's Class both have a number. SAME_CLASS has found that those differ. */
     protected boolean mayHaveNumberOf(AccountingSession login) {
         return report.login() == 0 || login.login() == 0;
-    }
-
-    boolean isRelative(AccountingSession session) {
-        boolean isChild = !report.sessionId().isEmpty()
-                && session.related().equals(report.sessionId())
-                && session.bng().mayBe(report.bng());
-        return isChild || isParent(session) || isSibling(session);
     }
 }

@@ -1,6 +1,6 @@
 package io.nexus.statemachine.allocator.session;
 
-/** Why the session of a report is, or is not, on the line of a lease. The rules are tried in this order. */
+/** Why the session of a report is, or is not, on the line of a lease. {@link ReportMatcher#match} chooses the rule. */
 public enum ReportRule {
     /** After lost writes, a session at a BNG on the API has the lease, and its MAC address differs from the report's. */
     OTHER_LINE_AFTER_LOSS(false),
