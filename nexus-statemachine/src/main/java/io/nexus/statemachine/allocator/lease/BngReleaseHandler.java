@@ -140,7 +140,7 @@ public final class BngReleaseHandler {
             if (former != null && former.suspicion() != null) {
                 claims.rejudge(unit, claims.afterGatewayRelease(former.claims(), gateway));
             } else if (unit.isAllocated()
-                    && !new ClaimReleases(transaction)
+                    && !new LeaseSuccession(transaction)
                             .stays(unit, claims.afterGatewayRelease(claims.of(unit), gateway), gateway)) {
                 end(pool, unit.unit());
                 count++;

@@ -4,6 +4,7 @@ import io.nexus.statemachine.allocator.index.UnitBitmap;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.UnitRange;
 import io.nexus.statemachine.model.UserNames;
+import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.ReuseWaitRow;
 import io.nexus.statemachine.rows.RowKeys;
 import java.util.Objects;
@@ -25,6 +26,7 @@ public final class ReuseWaits {
     /** The most waits of one subscriber in which a request looks for a free address. */
     private static final int OWN_CANDIDATES_MAX = 16;
 
+    /** The subscriber of a wait that keeps everybody out, because anybody may be using the address. */
     private static final String UNKNOWN = "";
 
     private final BatchTransaction transaction;
@@ -64,13 +66,17 @@ public final class ReuseWaits {
         if (wait != null) {
             return wait.subscriber();
         }
-        return unit.pool().optedIn().slowest() != null
-                        && unit.isAllocated()
-                        && !(unit.row().stage().isOffer()
-                                && unit.row().usage().binding() == null
-                                && unit.isOnlyOffered())
+        return hasOptedInBng(unit.pool()) && unit.isAllocated() && !wasOnlyOffered(unit)
                 ? unit.row().holder().subscriber()
                 : null;
+    }
+
+    private static boolean wasOnlyOffered(UnitState lease) {
+        return lease.row().stage().isOffer() && lease.row().usage().binding() == null && lease.isOnlyOffered();
+    }
+
+    private static boolean hasOptedInBng(PoolState pool) {
+        return pool.optedIn().slowest() != null;
     }
 
     /** Returns an address that would be free if it did not wait, and that this subscriber may have; or {@link UnitBitmap#NONE}. */
@@ -97,9 +103,9 @@ public final class ReuseWaits {
         }
     }
 
-    /** Begins the wait of an address without a lease again (rule 5). The listing that lacks the address may have been cut short. */
+    /** Begins the wait of an address without a lease again, because the listing that lacks the address may have been cut short. */
     void onMarkRemoved(UnitState unit) {
-        if (unit.pool().optedIn().slowest() != null) {
+        if (hasOptedInBng(unit.pool())) {
             begin(unit, Objects.requireNonNullElse(possibleUser(unit), UNKNOWN));
         }
     }
@@ -113,33 +119,39 @@ public final class ReuseWaits {
      */
     public void onListed(UnitState unit, String name, boolean mayBeOfHolder, long begunMillis) {
         PoolState pool = unit.pool();
-        if (pool.optedIn().slowest() == null) {
+        if (!hasOptedInBng(pool)) {
             return;
         }
         ReuseWaitRow wait = pool.waits().get(unit.unit());
-        // Lost writes may have given the address to anybody.
-        boolean isAnonymous = name.isEmpty() && transaction.tables().areAwaitedAfterLoss(pool);
-        boolean fitsWait = wait != null && !isAnonymous && UserNames.areRelated(wait.subscriber(), name);
-        if (!unit.isAllocated()) { // rule 5
-            // A table that is older than the end shows the ended session, perhaps by its MAC address.
-            boolean showsEndedLease = wait != null
-                    && begunMillis <= wait.sinceMillis()
-                    && !transaction.tables().areAwaitedAfterLoss(pool);
-            begin(unit, wait == null ? name : fitsWait || showsEndedLease ? wait.subscriber() : UNKNOWN);
-        } else if (mayBeOfHolder && !isAnonymous) {
-            boolean isShownByLease = wait != null
-                    && wait.sinceMillis() < begunMillis
-                    && !unit.row().stage().isOffer()
-                    && (!name.isEmpty()
-                            || wait.subscriber().equals(unit.row().holder().subscriber()));
-            if (isShownByLease) {
+        boolean isAfterLoss = transaction.tables().areAwaitedAfterLoss(pool);
+        // An empty name fits any subscriber, unless lost writes may have given the address to anybody.
+        boolean mayBeAnybody = name.isEmpty() && isAfterLoss;
+        boolean fitsWait = wait != null && !mayBeAnybody && UserNames.areRelated(wait.subscriber(), name);
+        if (!unit.isAllocated()) { // the address is in use, so its wait begins again
+            if (wait == null) {
+                begin(unit, name);
+            } else {
+                // A table that is older than the end shows the ended session, perhaps by its MAC address.
+                boolean showsEndedLease = begunMillis <= wait.sinceMillis() && !isAfterLoss;
+                begin(unit, fitsWait || showsEndedLease ? wait.subscriber() : UNKNOWN);
+            }
+        } else if (mayBeOfHolder && !mayBeAnybody) {
+            if (wait != null && confirmsHolder(unit.row(), wait, name, begunMillis)) {
                 forget(unit);
             }
-        } else if (!fitsWait
-                && unit.row().type() != AllocType.PERMANENT
-                && (wait == null || !wait.subscriber().isEmpty())) {
-            begin(unit, UNKNOWN);
+        } else if (!fitsWait && unit.row().type() != AllocType.PERMANENT) {
+            boolean keepsEverybodyOut = wait != null && wait.subscriber().equals(UNKNOWN);
+            if (!keepsEverybodyOut) {
+                begin(unit, UNKNOWN); // both the holder and the listed user may be using the address
+            }
         }
+    }
+
+    /** True if a listing that is newer than the wait shows the holder by name, or shows no name while the wait names the holder anyway. */
+    private static boolean confirmsHolder(AllocationRow lease, ReuseWaitRow wait, String name, long begunMillis) {
+        return wait.sinceMillis() < begunMillis
+                && !lease.stage().isOffer()
+                && (!name.isEmpty() || wait.subscriber().equals(lease.holder().subscriber()));
     }
 
     /** Removes the wait of a lease, which now stands for its holder. */
@@ -154,9 +166,9 @@ public final class ReuseWaits {
         long first = Long.MAX_VALUE;
         long last = UnitBitmap.NONE;
         for (; ended < ENDED_PER_BATCH && !pool.waits().units().isEmpty(); ended++) {
-            long unit = pool.optedIn().slowest() == null
-                    ? Integer.toUnsignedLong(pool.waits().units().first())
-                    : pool.waits().oldest(pool::isAllocated);
+            long unit = hasOptedInBng(pool)
+                    ? pool.waits().oldest(pool::isAllocated)
+                    : Integer.toUnsignedLong(pool.waits().units().first());
             ReuseWaitRow wait = unit == UnitBitmap.NONE ? null : pool.waits().get(unit);
             if (wait == null || !transaction.tables().haveSeen(pool, wait.sinceMillis())) {
                 break;

@@ -25,7 +25,7 @@ import org.roaringbitmap.RoaringBitmap;
 
 /**
  * Records which RADIUS BNGs send session tables to a pool, and up to which time those tables prove that an unlisted address is unused.
- * {@link ReuseWaits} applies that to the addresses. docs/concepts/session-tables.md numbers the rules. Lives for one batch.
+ * {@link ReuseWaits} applies that to the addresses. Lives for one batch.
  */
 public record SessionTables(BatchTransaction transaction, RowOverlay rows, IdleOptIns idle) {
     /** Returns the opt-in with this label, whether the pool has its own row for it or not. */
@@ -147,14 +147,14 @@ public record SessionTables(BatchTransaction transaction, RowOverlay rows, IdleO
         }
     }
 
-    /** Makes the pool's addresses wait for the tables of these BNGs too (rule 4). */
+    /** Makes the pool's addresses wait for the tables of these BNGs too, because a subscriber may have had an address at any of them. */
     public void noteUse(PoolState pool, Predicate<OptInRow> isMeant) {
         filter(all(pool), row -> !row.usesPool() && isMeant.test(row)).forEach(row -> put(pool, row.usingPool()));
     }
 
     /**
      * Counts a complete table whose addresses have all been applied. Two tables that overlap in time, as those of two timers may,
-     * could share a fault. The later one then does not count (rule 1).
+     * could share a fault. The later one then does not count.
      */
     public void count(PoolState pool, String label, long begunMillis) {
         OptInRow row = find(pool, label);
@@ -233,7 +233,7 @@ public record SessionTables(BatchTransaction transaction, RowOverlay rows, IdleO
         return slowest == null || hasSeen(slowest, millis);
     }
 
-    /** Rules 2 and 3. */
+    /** True if both tables began so long after this time that no Access-Accept can still have been on its way to the BNG. */
     private boolean hasSeen(OptInRow row, long millis) {
         return row.earlierBegunMillis() >= afterSteps(millis) + LOGIN_MILLIS_MAX;
     }

@@ -2,7 +2,7 @@ package io.nexus.statemachine.allocator.sync;
 
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
-import io.nexus.statemachine.allocator.lease.ClaimReleases;
+import io.nexus.statemachine.allocator.lease.LeaseSuccession;
 import io.nexus.statemachine.allocator.session.ClaimLiveness;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.PoolState;
@@ -179,7 +179,7 @@ final class ClaimSweeper {
         if (!unit.isAllocated()
                 || rest.has(claim -> claim.isAt(gateway) && claim.isSynchronized() && !claim.isUnlisted())) {
             transaction.claims().writeAny(unit, rest);
-        } else if (!new ClaimReleases(transaction).stays(unit, rest, gateway)) {
+        } else if (!new LeaseSuccession(transaction).stays(unit, rest, gateway)) {
             context.deduplicator().rememberEnd(unit, now);
             transaction
                     .suspects()
