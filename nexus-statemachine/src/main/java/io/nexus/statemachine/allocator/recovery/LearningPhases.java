@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
  * any        Begin, and each further step of the restore or recovery     LEARNING if the pool has BNGs or must wait, else WATCHING
  * WATCHING   a RADIUS packet, or a call that shows a BNG to use the pool LEARNING
  *            neither comes for a day, or for an hour in an empty pool    AVOIDING
- * LEARNING   the row's time has passed, and each awaited BNG is done     AVOIDING
+ * LEARNING   its earliest end has passed, and each awaited BNG is done   AVOIDING
  * AVOIDING   a lease time and silent_bng_max pass                        OVER
  * any        the operator's End                                          AVOIDING, or OVER if it says that no write is missing
  * </pre>
@@ -107,8 +107,8 @@ record LearningPhases(SegmentState state, BatchTransaction transaction, PoolStat
         if (row().phase() != Phase.LEARNING) {
             return true;
         }
-        return !isShared() // a lost write may have given addresses to the other allocator, which only the operator
-                           // knows
+        // A lost write may have given addresses to the other allocator, so a shared pool waits for the operator.
+        return !isShared()
                 && !transaction.tables().areAwaitedAfterLoss(pool) // two tables of each opted-in RADIUS BNG
                 && all(row().decidingBngs(now()), each -> periods().isComplete(each, now()));
     }

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** What a pool that has lost writes learns from RADIUS packets, and from the intervals between them. Lives for one batch. */
+/** What a pool that has lost writes learns from RADIUS packets. It moves the {@linkplain LearningRow#untilMillis earliest end} of LEARNING. */
 public final class ReportEvidence {
     private static final long MINUTE_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
@@ -32,8 +32,8 @@ public final class ReportEvidence {
     }
 
     /**
-     * Notes a login or report. The first one shows that RADIUS uses the pool, so the pool learns for 2.5 intervals, in which the sessions
-     * that it has lost will report.
+     * Notes a login or report. If the pool knew of no BNG of its own, the first one makes it learn for 2.5 intervals, in which the
+     * sessions that it has lost will report. A sender that the row does not list becomes a newcomer.
      *
      * @param intervalMillis see {@link #assumedIntervalMillis}
      */
@@ -43,7 +43,7 @@ public final class ReportEvidence {
         }
         LearningRow row = phases.row();
         long reportedByMillis = phases.now() + SessionLiveness.evidenceMillis(intervalMillis);
-        // The added millisecond takes the row's time past the fixed wait, which records that a packet has come.
+        // The added millisecond takes the earliest end past the fixed wait, which records that a packet has come.
         if (row.phase() == Phase.WATCHING) {
             phases.learnUntil(Math.max(row.operatorWaitEndMillis() + 1, reportedByMillis), row.bngs());
         } else if (hasHadNoPacket()) {
@@ -58,7 +58,7 @@ public final class ReportEvidence {
     }
 
     /**
-     * True if a learning pool has only its fixed wait so far. An outage can prolong a wait for lost leases, so the row's time then shows
+     * True if a learning pool has only its fixed wait so far. An outage can prolong a wait for lost leases, so the earliest end then shows
      * nothing. An earlier packet would have left a newcomer instead, provided that the row has room for one.
      */
     private boolean hasHadNoPacket() {
@@ -152,7 +152,7 @@ public final class ReportEvidence {
     }
 
     /**
-     * Adds an outage of the cluster to the row's time, because no session could report in it. Once a minute, replaces the intervals that
+     * Adds an outage of the cluster to the earliest end, because no session could report in it. Once a minute, replaces the intervals that
      * have proved too long.
      */
     void onTimePassed(long previousMillis) {
@@ -168,7 +168,7 @@ public final class ReportEvidence {
         if (previousMillis / MINUTE_MILLIS != now / MINUTE_MILLIS) {
             bngs.replaceAll(this::remeasured);
         }
-        // The row's time assumed the same interval. It shrinks too, but lasts for one more interval at least.
+        // The earliest end assumed the same interval. It shrinks too, but lasts for one more interval at least.
         long excess = SessionLiveness.evidenceMillis(longestInterval(row.bngs()) - longestInterval(bngs));
         long earliest = Math.max(row.fixedWaitEndMillis(), now + longestInterval(bngs));
         phases.learnUntil(Math.min(until, Math.max(earliest, until - excess)), bngs);

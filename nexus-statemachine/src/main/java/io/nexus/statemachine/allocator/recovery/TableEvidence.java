@@ -72,7 +72,7 @@ public final class TableEvidence {
         }
     }
 
-    /** Notes the last needed table of these BNGs, or the operator's waiver. The row's time stays. Returns false if none was awaited. */
+    /** Notes the last needed table of these BNGs, or the operator's waiver. The earliest end stays. Returns false if none was awaited. */
     public boolean stopAwaiting(Predicate<Bng> isMeant) {
         List<BngWait> bngs = new ArrayList<>(phases.row().bngs());
         bngs.replaceAll(each -> !each.isDone() && isMeant.test(each.bng())
@@ -90,8 +90,8 @@ public final class TableEvidence {
     }
 
     /**
-     * Notes a complete listing of a RADIUS BNG, which is then done. If this BNG's reports or logins can explain the row's time, that time
-     * shrinks to what the other BNGs and the fixed wait need. A later time has another cause, so it stays.
+     * Notes a complete listing of a RADIUS BNG, which is then done. If this BNG's reports or logins can explain the earliest end, that end
+     * moves back to what the other BNGs and the fixed wait need. A later end has another cause, so it stays.
      */
     public void onListing(Predicate<Bng> isMeant) {
         LearningRow row = phases.row();
@@ -125,7 +125,7 @@ public final class TableEvidence {
         phases.advance();
     }
 
-    /** Returns the time up to which the BNG's reports or calls can have prolonged the row's time. */
+    /** Returns the time up to which the BNG's reports or calls can have prolonged the earliest end. */
     private static long prolongedUntilMillis(BngWait wait) {
         if (wait instanceof Reports period) {
             return period.firstMillis()

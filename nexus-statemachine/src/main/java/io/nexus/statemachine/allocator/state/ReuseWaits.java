@@ -123,16 +123,16 @@ public final class ReuseWaits {
             return;
         }
         ReuseWaitRow wait = pool.waits().get(unit.unit());
-        boolean isAfterLoss = transaction.tables().areAwaitedAfterLoss(pool);
         // An empty name fits any subscriber, unless lost writes may have given the address to anybody.
-        boolean mayBeAnybody = name.isEmpty() && isAfterLoss;
+        boolean mayBeAnybody = name.isEmpty() && transaction.tables().areAwaitedAfterLoss(pool);
         boolean fitsWait = wait != null && !mayBeAnybody && UserNames.areRelated(wait.subscriber(), name);
         if (!unit.isAllocated()) { // the address is in use, so its wait begins again
             if (wait == null) {
                 begin(unit, name);
             } else {
                 // A table that is older than the end shows the ended session, perhaps by its MAC address.
-                boolean showsEndedLease = begunMillis <= wait.sinceMillis() && !isAfterLoss;
+                boolean showsEndedLease = begunMillis <= wait.sinceMillis()
+                        && !transaction.tables().areAwaitedAfterLoss(pool);
                 begin(unit, fitsWait || showsEndedLease ? wait.subscriber() : UNKNOWN);
             }
         } else if (mayBeOfHolder && !mayBeAnybody) {

@@ -63,12 +63,12 @@ final class ListedAddress {
                 : Verdict.AGREED;
     }
 
-    /** Replaces the BNG's mark with one that lasts for {@code silent_bng_max}, or a lease time if that is longer. Returns the verdict before that. */
+    /** Renews the BNG's mark for {@code silent_bng_max}, or for a lease time if that is longer. Returns the verdict from before. */
     Verdict protect(String name) {
         Verdict verdict = judge(name);
         AllocationRow lease = at.lease;
         boolean showsHolder = lease != null && showsHolder(lease, name);
-        // An unverified lease may name a former holder, and a suspect address without a line may never have had one.
+        // An unverified lease may name a former holder, and a suspect address without a line may have no real one.
         boolean provesHolder = lease != null
                 && showsHolder
                 && !pool.lostWrites().isUnverified(lease)

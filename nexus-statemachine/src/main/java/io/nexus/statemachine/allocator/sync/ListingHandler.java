@@ -158,7 +158,7 @@ record ListingHandler(SyncHandler.Context context, LearningHandler learning, Poo
         return page(units, this::scanned);
     }
 
-    /** Judges the address as if the listing lacked it. Most addresses of a regular table are unchanged, and saying so spares them two further reads. */
+    /** Judges the address as if the listing lacked it. ON_TIME_UNCHANGED spares most addresses of a regular table two further reads. */
     private @Nullable Finding scanned(long unit) {
         AddressAtBng at = address(unit);
         MissingAddress missing = new MissingAddress(at);
