@@ -62,7 +62,7 @@ public record ClaimReleases(BatchTransaction transaction) {
         return isOwner || endsOfferOrSession ? Result.LEASE_STAYS : Result.NOT_OWNER;
     }
 
-    /** The BNG may own the lease nevertheless, because a lease from before feature level 4 has no claims. */
+    /** The lease may be the BNG's nevertheless, if it is from before feature level 4 or was allocated without a gateway id. */
     private Result releaseWithoutClaim(UnitState lease, Claims claims, String gateway, int generation) {
         ReleaseRule rule =
                 BngRelease.of(transaction, lease, claims, gateway, generation).judgeUnclaimed(lease, claims);

@@ -102,7 +102,7 @@ record LearningPhases(SegmentState state, BatchTransaction transaction, PoolStat
 
     private boolean isPhaseOver() {
         if (now() < row().untilMillis() || row().isFull()) {
-            return false;
+            return false; // a full row may have missed a BNG, so it waits for the operator
         }
         if (row().phase() != Phase.LEARNING) {
             return true;
