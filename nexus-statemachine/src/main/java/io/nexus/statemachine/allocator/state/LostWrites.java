@@ -94,9 +94,9 @@ public final class LostWrites {
         return grant.hasLogPosition() && followsRepair(grant.atMillis());
     }
 
-    /** True unless the pool was still avoiding the choices of an earlier loss when this one came. */
-    public boolean isOnlyLoss() {
-        return row.loss().earlier() == 0;
+    /** Returns the number of earlier losses whose choices the pool was still avoiding when this one came. */
+    public int earlierLosses() {
+        return row.loss().earlier();
     }
 
     /** Returns the time up to which no write is lost. */

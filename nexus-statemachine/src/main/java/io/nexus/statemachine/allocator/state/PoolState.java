@@ -323,7 +323,7 @@ public final class PoolState {
      * loss both ends are unsafe, and it starts at 1/2 of the free units; after further ones at 1/4, 3/4 and so on.
      */
     private long avoidingStart(long start) {
-        long offset = (units.free() * (Integer.reverse(lostWrites.row().loss().earlier()) >>> 16)) >>> 16;
+        long offset = (units.free() * (Integer.reverse(lostWrites.earlierLosses()) >>> 16)) >>> 16;
         return (units.nextFree(start) + offset) % units.units();
     }
 

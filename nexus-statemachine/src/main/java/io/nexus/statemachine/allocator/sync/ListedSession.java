@@ -183,7 +183,7 @@ final class ListedSession {
         long grantedMillis = claim.grant().atMillis();
         return transaction.rules().ordersListedSessionsByTime()
                 && claim.grant().generation() != 0
-                && lost.isOnlyLoss()
+                && lost.earlierLosses() == 0
                 && listed.renewedAtSeconds() != 0
                 && lost.precedesRepair(grantedMillis)
                 && TimeUnit.MILLISECONDS.toSeconds(grantedMillis) > listed.renewedAtSeconds();
