@@ -128,7 +128,7 @@ class BrokenLinkSystemTest {
         assertThat(linkWarnings(leader))
                 .singleElement()
                 .asString()
-                .contains("running: " + other.name() + " cannot reach the peer port of " + leader.name() + ". Check");
+                .contains("running: " + other.name() + " cannot reach the peer port of " + leader.name() + ". Repair");
     }
 
     @Test
