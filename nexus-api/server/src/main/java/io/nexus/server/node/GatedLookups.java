@@ -5,6 +5,7 @@ import io.nexus.server.service.HistoryQuery;
 import io.nexus.server.service.ReadConsistency;
 import io.nexus.server.service.access.CallContext;
 import io.nexus.server.service.history.HistoryResult;
+import io.nexus.server.service.history.ReservationScan;
 import io.nexus.server.service.history.UnitReader;
 import io.nexus.server.service.lookup.Lookups;
 import io.nexus.server.service.read.LookupResult;
@@ -77,8 +78,9 @@ record GatedLookups(StartupGate gate) implements Lookups {
     }
 
     @Override
-    public CompletableFuture<List<UnitReader.Reservation>> reservations(PoolEntry pool, CallContext context) {
-        return gate.whenOpen(running -> running.lookups().reservations(pool, context));
+    public CompletableFuture<List<UnitReader.Reservation>> reservations(
+            PoolEntry pool, ReservationScan scan, CallContext context) {
+        return gate.whenOpen(running -> running.lookups().reservations(pool, scan, context));
     }
 
     @Override

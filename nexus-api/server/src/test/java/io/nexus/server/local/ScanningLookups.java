@@ -8,6 +8,7 @@ import io.nexus.server.service.access.CallContext;
 import io.nexus.server.service.directory.PoolDirectory;
 import io.nexus.server.service.history.HistoryReader;
 import io.nexus.server.service.history.HistoryResult;
+import io.nexus.server.service.history.ReservationScan;
 import io.nexus.server.service.history.UnitReader;
 import io.nexus.server.service.lookup.Lookups;
 import io.nexus.server.service.read.LookupResult;
@@ -175,8 +176,9 @@ public final class ScanningLookups implements Lookups {
     }
 
     @Override
-    public CompletableFuture<List<UnitReader.Reservation>> reservations(PoolEntry pool, CallContext context) {
-        return CompletableFuture.completedFuture(new UnitReader(store, directory(context)).reservations(pool));
+    public CompletableFuture<List<UnitReader.Reservation>> reservations(
+            PoolEntry pool, ReservationScan scan, CallContext context) {
+        return CompletableFuture.completedFuture(new UnitReader(store, directory(context)).reservations(pool, scan));
     }
 
     /** @param concerned whose owners could say that there is none */

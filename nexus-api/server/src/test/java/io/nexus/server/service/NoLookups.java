@@ -2,6 +2,7 @@ package io.nexus.server.service;
 
 import io.nexus.server.service.access.CallContext;
 import io.nexus.server.service.history.HistoryResult;
+import io.nexus.server.service.history.ReservationScan;
 import io.nexus.server.service.history.UnitReader;
 import io.nexus.server.service.lookup.Lookups;
 import io.nexus.server.service.read.LookupResult;
@@ -76,7 +77,8 @@ class NoLookups implements Lookups {
     }
 
     @Override
-    public CompletableFuture<List<UnitReader.Reservation>> reservations(PoolEntry pool, CallContext context) {
+    public CompletableFuture<List<UnitReader.Reservation>> reservations(
+            PoolEntry pool, ReservationScan scan, CallContext context) {
         return never();
     }
 }

@@ -9,6 +9,7 @@ import io.nexus.server.service.bng.AddressStatusText;
 import io.nexus.server.service.bng.OptInStatus;
 import io.nexus.server.service.bng.TableWaitStatus;
 import io.nexus.server.service.directory.PoolDirectory;
+import io.nexus.server.service.directory.SegmentPools;
 import io.nexus.server.service.directory.UnitClassifier;
 import io.nexus.server.service.directory.UnitStatus;
 import io.nexus.server.service.history.UnitView.State;
@@ -71,17 +72,11 @@ public final class UnitReader {
         }
     }
 
-    /** Returns the reservations of a pool in address order. */
-    public List<Reservation> reservations(PoolEntry pool) {
-        List<Reservation> found = new ArrayList<>();
+    /** Returns the selected reservations of a pool in address order. */
+    public List<Reservation> reservations(PoolEntry pool, ReservationScan scan) {
         SegmentStore rows = store.segment(pool.segment());
-        SegmentPool segmentPool = new SegmentPool(rows, pool);
-        rows.scan(
-                RowKeys.reservationsOf(pool.instance()),
-                (key, value) -> found.add(new Reservation(
-                        AddressPlan.prefix(segmentPool.entry().spec(), RowKeys.unit(key)),
-                        ReservationRow.decode(value))));
-        return found;
+        return scan.read(
+                rows, pool.instance(), new SegmentPool(rows, pool).entry().spec());
     }
 
     /** Returns the unit that contains the address, or an empty list if no pool of the address space contains it. */
@@ -102,7 +97,7 @@ public final class UnitReader {
         Map<String, List<UnitView>> bySpelling = new LinkedHashMap<>();
         Ids.spellings(subscriber).forEach(spelling -> bySpelling.put(spelling, unitsOf(spelling)));
         List<Claimant> claimants = Claimant.of(Identity.of(subscriber), new byte[0]);
-        for (int segment : directory.all().stream().map(PoolEntry::segment).collect(Collectors.toSet())) {
+        for (int segment : SegmentPools.of(directory.all()).segments()) {
             store.segment(segment).scan(RowKeys.allOf(RowKeys.RESERVATION), (key, value) -> {
                 PoolEntry pool = directory.byInstance(RowKeys.instance(key));
                 Claimant claimant = ReservationRow.decode(value).claimant();
@@ -156,7 +151,7 @@ public final class UnitReader {
         return poolIds.stream()
                 .map(directory::byId)
                 .filter(Objects::nonNull)
-                .flatMap(pool -> reservations(pool).stream())
+                .flatMap(pool -> reservations(pool, ReservationScan.ALL).stream())
                 .anyMatch(reservation -> reservation.claimant().equals(claimant));
     }
 

@@ -12,6 +12,7 @@ import io.nexus.server.service.directory.PoolSet;
 import io.nexus.server.service.history.ClaimRuleText;
 import io.nexus.server.service.history.HistoryLookup;
 import io.nexus.server.service.history.HistoryResult;
+import io.nexus.server.service.history.ReservationScan;
 import io.nexus.server.service.history.UnitReader;
 import io.nexus.server.service.history.UnitView;
 import io.nexus.server.service.read.ConsistencyTokenValidator;
@@ -212,8 +213,9 @@ public final class LocalLookups implements Lookups {
     }
 
     @Override
-    public CompletableFuture<List<UnitReader.Reservation>> reservations(PoolEntry pool, CallContext context) {
-        return onExecutor(() -> unitReader(context).reservations(pool));
+    public CompletableFuture<List<UnitReader.Reservation>> reservations(
+            PoolEntry pool, ReservationScan scan, CallContext context) {
+        return onExecutor(() -> unitReader(context).reservations(pool, scan));
     }
 
     @Override

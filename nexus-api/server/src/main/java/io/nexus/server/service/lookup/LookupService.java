@@ -20,6 +20,7 @@ import io.nexus.server.service.history.ConflictRedaction;
 import io.nexus.server.service.history.HistoryEntry;
 import io.nexus.server.service.history.HistoryWarning;
 import io.nexus.server.service.history.ReservationPeriod;
+import io.nexus.server.service.history.ReservationScan;
 import io.nexus.server.service.history.UnitReader;
 import io.nexus.server.service.history.UnitView;
 import io.nexus.server.service.read.LookupResult;
@@ -293,14 +294,15 @@ public final class LookupService {
     }
 
     /** Lists the reservations of a pool. */
-    public CompletableFuture<List<UnitReader.Reservation>> reservations(String poolId, CallContext context) {
+    public CompletableFuture<List<UnitReader.Reservation>> reservations(
+            String poolId, ReservationScan scan, CallContext context) {
         return guarded(() -> {
             PoolEntry pool = context.directory().byId(RequestValidator.pool("pool_id", poolId));
             if (pool == null) {
                 context.scope().requireTarget(poolId);
                 throw PoolResolver.noSuchPool("pool_id", poolId);
             }
-            return lookups.reservations(pool, context);
+            return lookups.reservations(pool, scan, context);
         });
     }
 

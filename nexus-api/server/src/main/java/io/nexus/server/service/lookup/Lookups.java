@@ -4,6 +4,7 @@ import io.nexus.server.service.HistoryQuery;
 import io.nexus.server.service.ReadConsistency;
 import io.nexus.server.service.access.CallContext;
 import io.nexus.server.service.history.HistoryResult;
+import io.nexus.server.service.history.ReservationScan;
 import io.nexus.server.service.history.UnitReader;
 import io.nexus.server.service.history.UnitView;
 import io.nexus.server.service.read.ConsistencyWaiter;
@@ -80,7 +81,8 @@ public interface Lookups extends ConsistencyWaiter {
     CompletableFuture<Explanation> explain(String subscriber, CallContext context);
 
     /** Lists the pool's reservations from the local replica. */
-    CompletableFuture<List<UnitReader.Reservation>> reservations(PoolEntry pool, CallContext context);
+    CompletableFuture<List<UnitReader.Reservation>> reservations(
+            PoolEntry pool, ReservationScan scan, CallContext context);
 
     /** The state of some addresses, and the position of each segment that was read. */
     record Explanation(List<UnitView> units, List<ReadPosition> asOf) {}

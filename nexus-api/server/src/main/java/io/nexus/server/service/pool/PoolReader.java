@@ -106,7 +106,7 @@ public final class PoolReader {
         List<String> requested = List.of(RequestValidator.pool("pool_id", poolId));
         return awaitConsistency(requested, freshness, context).thenCompose(replicas -> {
             Map<Integer, ReadPosition> positions = replicas.positions();
-            return lookups.reservations(poolId, context)
+            return lookups.reservations(poolId, query.scan(), context)
                     .thenApply(found -> query.page(
                             found,
                             ReplicaFreshness.select(

@@ -2,6 +2,7 @@ package io.nexus.server.service.pool;
 
 import io.nexus.cluster.error.Problem;
 import io.nexus.server.service.RequestValidator;
+import io.nexus.server.service.history.ReservationScan;
 import io.nexus.server.service.history.UnitReader.Reservation;
 import io.nexus.server.service.pool.PoolReader.ReservationListing;
 import io.nexus.server.service.read.IdPage;
@@ -9,13 +10,11 @@ import io.nexus.server.service.read.ReadPosition;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.Prefix;
-import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects one page of a pool's reservations, in address order. A pool has at most 65,536, so the query filters the whole
- * list. A page token is the first prefix of its page.
+ * Selects one page of a pool's reservations, in address order. A page token is the first prefix of its page.
  *
  * @param prefix matches the reservations that overlap it; null for any
  * @param from null for the first page
@@ -38,12 +37,16 @@ public record ReservationQuery(
         return new ReservationQuery(RequestValidator.prefixFilter(prefix), size, from.isOk() ? from.get() : null);
     }
 
-    ReservationListing page(List<Reservation> all, List<ReadPosition> asOf) {
-        List<Reservation> rest = all.stream()
-                .filter(each -> prefix == null || prefix.overlaps(each.prefix()))
-                .filter(each -> from == null || from.compareTo(each.prefix()) <= 0)
-                .sorted(Comparator.comparing(Reservation::prefix))
-                .toList();
+    /** Selects the page and the reservation after it, which becomes the next token. */
+    ReservationScan scan() {
+        return new ReservationScan(
+                part -> (prefix == null || prefix.overlaps(part))
+                        && (from == null || from.compareTo(part.lastAddress()) <= 0),
+                pageSize == Integer.MAX_VALUE ? pageSize : pageSize + 1);
+    }
+
+    /** @param rest the result of {@link #scan} */
+    ReservationListing page(List<Reservation> rest, List<ReadPosition> asOf) {
         return rest.size() <= pageSize
                 ? new ReservationListing(rest, "", asOf)
                 : new ReservationListing(
