@@ -1,5 +1,6 @@
 package io.nexus.server.service.check;
 
+import com.google.common.collect.Sets;
 import io.nexus.server.service.check.ConfigurationProblem.Kind;
 import io.nexus.statemachine.model.IspSpec;
 import io.nexus.statemachine.model.PoolSpec;
@@ -8,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +49,9 @@ public final class ConfigurationChange implements PoolConfiguration {
     public List<ConfigurationProblem> problems() {
         return Stream.concat(
                         poolProblems(),
-                        routes().filter(this::isAffected).flatMap(route -> new RouteChecks(route, this).problems()))
+                        withChangedIsps(earlierRoutes())
+                                .filter(this::isAffected)
+                                .flatMap(route -> new RouteChecks(route, this).problems()))
                 .toList();
     }
 
@@ -56,10 +60,10 @@ public final class ConfigurationChange implements PoolConfiguration {
         Stream<ConfigurationProblem> gateways = poolProblems()
                 .filter(problem -> problem.kind() == Kind.POOL_GATEWAY_EXPOSED && !existedBefore(problem));
         Stream<LoginRoute> newIsps = isps.keySet().stream()
-                .filter(id -> before.routes()
+                .filter(id -> before.routesOf(Set.of(id), Set.of())
                         .noneMatch(route -> route.isIsp() && route.name().equals(id)))
                 .map(ConfigurationChange::withoutLogins);
-        Stream<ConfigurationProblem> stops = Stream.concat(before.routes(), newIsps)
+        Stream<ConfigurationProblem> stops = Stream.concat(earlierRoutes(), newIsps)
                 .filter(route -> isAffected(route) && !isRejectedByCatalogue(changed(route)))
                 .flatMap(
                         route -> new RouteChecks(route, before).stopBy(new RouteChecks(changed(route), this)).stream());
@@ -91,6 +95,11 @@ public final class ConfigurationChange implements PoolConfiguration {
         return Stream.concat(changedPools(), withGatewayInChangedPool)
                 .flatMap(pool -> PoolChecks.problems(pool, this))
                 .filter(problem -> problem.poolIds().stream().anyMatch(pools::containsKey));
+    }
+
+    /** Returns at least the routes that the change affects, as they were before it. */
+    private Stream<LoginRoute> earlierRoutes() {
+        return before.routesOf(isps.keySet(), Sets.union(pools.keySet(), groups.keySet()));
     }
 
     private boolean isAffected(LoginRoute route) {
@@ -140,8 +149,12 @@ public final class ConfigurationChange implements PoolConfiguration {
 
     @Override
     public Stream<LoginRoute> routes() {
+        return withChangedIsps(before.routes());
+    }
+
+    private Stream<LoginRoute> withChangedIsps(Stream<LoginRoute> earlier) {
         return Stream.concat(
-                before.routes().filter(route -> !route.isIsp() || !isps.containsKey(route.name())),
+                earlier.filter(route -> !route.isIsp() || !isps.containsKey(route.name())),
                 isps.values().stream().filter(Objects::nonNull).map(LoginRoute::of));
     }
 

@@ -8,6 +8,7 @@ import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,12 @@ public record LocalConfiguration(
     @Override
     public Stream<LoginRoute> routes() {
         return Stream.concat(catalogue.isps().stream().map(isp -> LoginRoute.of(isp.spec())), clients.get());
+    }
+
+    @Override
+    public Stream<LoginRoute> routesOf(Set<String> ispIds, Set<String> poolOrGroupIds) {
+        Stream<String> ids = Stream.concat(ispIds.stream(), catalogue.ispIdsListing(poolOrGroupIds));
+        return Stream.concat(catalogue.ispSpecs(ids).map(LoginRoute::of), clients.get());
     }
 
     @Override

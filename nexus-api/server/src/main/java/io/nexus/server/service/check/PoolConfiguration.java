@@ -3,6 +3,7 @@ package io.nexus.server.service.check;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,11 @@ public interface PoolConfiguration {
     Stream<PoolSpec> pools();
 
     Stream<LoginRoute> routes();
+
+    /** Returns at least the routes of these ISPs, and those that use one of these pools or pool groups, in the order of {@link #routes}. */
+    default Stream<LoginRoute> routesOf(Set<String> ispIds, Set<String> poolOrGroupIds) {
+        return routes();
+    }
 
     /** Returns the number of the pool's allocations. */
     long allocated(String poolId);

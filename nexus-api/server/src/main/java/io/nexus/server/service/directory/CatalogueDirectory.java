@@ -6,16 +6,20 @@ import io.nexus.statemachine.codec.GroupEntryCodec;
 import io.nexus.statemachine.codec.IspEntryCodec;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.IspEntry;
+import io.nexus.statemachine.model.IspSpec;
 import io.nexus.statemachine.storage.SegmentStore;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +35,8 @@ public final class CatalogueDirectory {
     private final Map<String, GroupEntry> groupById = new ConcurrentSkipListMap<>();
     private final Map<String, IspEntry> isps = new ConcurrentSkipListMap<>();
     private final Map<String, IspEntry> ispByRealm = new ConcurrentHashMap<>();
+    private final ReferenceIndex<String> ispIdsByListedId = new ReferenceIndex<>();
+    private final ReferenceIndex<Integer> groupsByPoolId = new ReferenceIndex<>();
     private volatile int highestGroupInstance;
     private final AtomicLong changeCount = new AtomicLong();
 
@@ -67,6 +73,21 @@ public final class CatalogueDirectory {
     /** Returns all ISP configurations, ordered by id. */
     public List<IspEntry> isps() {
         return List.copyOf(isps.values());
+    }
+
+    /** Returns the ids of the ISPs that list one of these pools or pool groups, or a pool group that contains one of the pools. */
+    public Stream<String> ispIdsListing(Collection<String> poolOrGroupIds) {
+        Stream<String> groupIds = poolOrGroupIds.stream()
+                .flatMap(groupsByPoolId::referrersOf)
+                .map(groups::get)
+                .filter(Objects::nonNull)
+                .map(GroupEntry::id);
+        return Stream.concat(poolOrGroupIds.stream(), groupIds).flatMap(ispIdsByListedId::referrersOf);
+    }
+
+    /** Returns those of the ISPs that exist, each once and ordered by id. */
+    public Stream<IspSpec> ispSpecs(Stream<String> ids) {
+        return ids.sorted().distinct().map(isps::get).filter(Objects::nonNull).map(IspEntry::spec);
     }
 
     void apply(List<RowChange> changes) {
@@ -117,10 +138,12 @@ public final class CatalogueDirectory {
             GroupEntry before = groups.remove(instance);
             if (before != null) {
                 groupById.remove(before.id(), before);
+                groupsByPoolId.replace(instance, before.pools(), List.of());
             }
         } else {
             GroupEntry group = GroupEntryCodec.decode(ByteBuffer.wrap(value));
-            groups.put(instance, group);
+            GroupEntry before = groups.put(instance, group);
+            groupsByPoolId.replace(instance, before == null ? List.of() : before.pools(), group.pools());
             groupById.put(group.id(), group);
         }
     }
@@ -128,6 +151,10 @@ public final class CatalogueDirectory {
     private void applyIsp(String id, byte @Nullable [] value) {
         IspEntry isp = value == null ? null : IspEntryCodec.decode(ByteBuffer.wrap(value));
         IspEntry before = isp == null ? isps.remove(id) : isps.put(id, isp);
+        ispIdsByListedId.replace(
+                id,
+                before == null ? List.of() : before.spec().pools(),
+                isp == null ? List.of() : isp.spec().pools());
         String realm = isp == null ? "" : isp.spec().realm();
         if (isp != null && !realm.isEmpty()) {
             ispByRealm.put(realm, isp);

@@ -28,7 +28,10 @@ public record IspPools(CatalogueDirectory catalogue) {
 
     /** Returns the ISPs that use one of the pools. */
     public List<IspSpec> usersOf(Collection<String> poolIds) {
-        return isps().filter(isp -> of(isp).anyMatch(poolIds::contains)).toList();
+        return catalogue
+                .ispSpecs(catalogue.ispIdsListing(poolIds))
+                .filter(isp -> of(isp).anyMatch(poolIds::contains))
+                .toList();
     }
 
     /** Returns whether the subscriber's realm belongs to an ISP, and only other ISPs use the pool. */
@@ -38,10 +41,6 @@ public record IspPools(CatalogueDirectory catalogue) {
     }
 
     public boolean isUsed(String poolId) {
-        return isps().anyMatch(isp -> uses(isp, poolId));
-    }
-
-    private Stream<IspSpec> isps() {
-        return catalogue.isps().stream().map(IspEntry::spec);
+        return catalogue.ispSpecs(catalogue.ispIdsListing(List.of(poolId))).anyMatch(isp -> uses(isp, poolId));
     }
 }
