@@ -18,6 +18,7 @@ import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.AllocateResponse;
 import io.nexus.api.v1.AllocationServiceGrpc;
 import io.nexus.api.v1.BngServiceGrpc;
+import io.nexus.api.v1.BngStatus;
 import io.nexus.api.v1.ClusterServiceGrpc;
 import io.nexus.api.v1.ConfirmRequest;
 import io.nexus.api.v1.CreatePoolRequest;
@@ -75,6 +76,7 @@ import io.nexus.api.v1.WatchRequest;
 import io.nexus.api.v1.WhoHadRequest;
 import io.nexus.api.v1.WhoHadResponse;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -364,9 +366,24 @@ public final class NexusClient implements AutoCloseable {
         return read(SearchServiceGrpc.getSearchMethod(), request);
     }
 
-    /** Lists the BNGs that have RADIUS sessions, with the state of their accounting, from the responding node's replicas. */
+    /**
+     * Lists the BNGs that have sessions, with the state of their accounting, from the responding node's replicas. Unless the request
+     * names a BNG or a page, it reads all pages, and puts silent BNGs first and then those without interim updates.
+     */
     public CompletableFuture<ListBngsResponse> listBngs(ListBngsRequest request) {
-        return read(BngServiceGrpc.getListBngsMethod(), request);
+        if (!request.getNameOrAddress().isEmpty()
+                || request.getPageSize() != 0
+                || !request.getPageToken().isEmpty()) {
+            return read(BngServiceGrpc.getListBngsMethod(), request);
+        }
+        Comparator<BngStatus> byState = Comparator.comparing(
+                bng -> List.of("SILENT", "NO_INTERIM_UPDATES", "REPORTING").indexOf(bng.getState()));
+        return new PagedRead<>(this, BngServiceGrpc.getListBngsMethod())
+                .all(request, 1_000)
+                .thenApply(all -> all.toBuilder()
+                        .clearBngs()
+                        .addAllBngs(all.getBngsList().stream().sorted(byState).toList())
+                        .build());
     }
 
     /** Lists what needs an operator's action now, such as address conflicts and full pool groups. */

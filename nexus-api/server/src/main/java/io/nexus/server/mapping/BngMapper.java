@@ -45,6 +45,7 @@ public final class BngMapper {
     public static ListBngsResponse response(Listing listing) {
         ListBngsResponse.Builder response = ListBngsResponse.newBuilder()
                 .setTotal(listing.total())
+                .setNextPageToken(listing.next())
                 .setExpirySuspended(listing.isExpirySuspended())
                 .addAllAsOf(ProtoMapper.asOf(listing.asOf()))
                 .setAnsweredBy(listing.answeredBy());

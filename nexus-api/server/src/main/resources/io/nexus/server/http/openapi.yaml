@@ -378,13 +378,15 @@ paths:
           in: query
           schema: {type: string}
           description: Only the BNGs with this NAS-Identifier, NAS address or source address, and with their pools.
+        - {name: page_size, in: query, schema: {type: integer}, description: 'Page size from 1 to 1000, in name order. Without it, silent BNGs come first.'}
+        - $ref: '#/components/parameters/PageToken'
         - $ref: '#/components/parameters/Token'
         - $ref: '#/components/parameters/MaxStaleness'
         - $ref: '#/components/parameters/FromLeader'
         - $ref: '#/components/parameters/TokenHeader'
       responses:
         '200':
-          description: The BNGs in this node's replicas, silent ones first. At most 1000, or 20 with `name_or_address`.
+          description: The BNGs in this node's replicas. At most 1000, or 20 with `name_or_address`.
           content: {application/json: {schema: {$ref: '#/components/schemas/ListBngsResponse'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
         '401': {$ref: '#/components/responses/Unauthenticated'}
@@ -3255,14 +3257,15 @@ components:
 
     ListBngsResponse:
       type: object
-      required: [bngs, total, as_of, answered_by, expiry_suspended, tables]
+      required: [bngs, total, as_of, answered_by, expiry_suspended, tables, next_page_token]
       properties:
         bngs:
           type: array
           items: {$ref: '#/components/schemas/BngStatus'}
           description: >-
-            Silent BNGs first, then those without interim updates, each by name. At most 1000, or 20 with
-            a name or address.
+            At most 1000, or 20 with a name or address. Without pages: silent BNGs first, then those without
+            interim updates, each by name.
+        next_page_token: {type: string, description: 'Empty on the last page, and without pages.'}
         total: {type: integer, description: 'The number of matching BNGs, including those beyond the limit.'}
         as_of:
           type: array

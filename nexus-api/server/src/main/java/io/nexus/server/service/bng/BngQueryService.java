@@ -2,11 +2,14 @@ package io.nexus.server.service.bng;
 
 import static io.nexus.cluster.common.concurrent.Futures.guarded;
 
+import com.google.common.collect.Sets;
 import io.nexus.cluster.error.Problem;
 import io.nexus.server.service.Requests;
 import io.nexus.server.service.access.CallContext;
 import io.nexus.server.service.access.Scope;
 import io.nexus.server.service.directory.PoolDirectory;
+import io.nexus.server.service.directory.SegmentPools;
+import io.nexus.server.service.read.IdPage;
 import io.nexus.server.service.read.ReadPosition;
 import io.nexus.server.service.read.ReplicaFreshness;
 import io.nexus.statemachine.model.AddressText;
@@ -30,7 +33,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -58,13 +60,15 @@ public final class BngQueryService {
     }
 
     /**
-     * The first of the matching BNGs.
+     * The first of the matching BNGs, or one page of them.
      *
+     * @param next the token of the next page; empty on the last page, and without pages
      * @param total the number of all matching BNGs
      * @param withPools whether the response lists each BNG's pools
      */
     public record Listing(
             List<BngStatus> bngs,
+            String next,
             int total,
             boolean withPools,
             boolean isExpirySuspended,
@@ -72,13 +76,14 @@ public final class BngQueryService {
             String answeredBy) {}
 
     /** Lists the BNGs with this name or address, or all of them if it is empty. */
-    public CompletableFuture<Listing> list(String nameOrAddress, Requests.Freshness freshness, CallContext context) {
-        return list(nameOrAddress, nameOrAddress.isEmpty() ? LIST_MAX : MATCHES_MAX, freshness, context);
+    public CompletableFuture<Listing> list(
+            String nameOrAddress, IdPage page, Requests.Freshness freshness, CallContext context) {
+        return list(nameOrAddress, page, nameOrAddress.isEmpty() ? LIST_MAX : MATCHES_MAX, freshness, context);
     }
 
     /** Lists every BNG, for a caller that judges them and does not send the list. */
     public CompletableFuture<Listing> listAll(Requests.Freshness freshness, CallContext context) {
-        return list("", Integer.MAX_VALUE, freshness, context);
+        return list("", IdPage.ALL, Integer.MAX_VALUE, freshness, context);
     }
 
     /** Returns the RADIUS BNGs that a listing's label may mean. It reads no stored row, because every step of a listing needs them. */
@@ -100,20 +105,20 @@ public final class BngQueryService {
     }
 
     private CompletableFuture<Listing> list(
-            String nameOrAddress, int limit, Requests.Freshness freshness, CallContext context) {
+            String nameOrAddress, IdPage page, int limit, Requests.Freshness freshness, CallContext context) {
         return guarded(() -> replicas.await(freshness, true, () -> segments(context), context.deadlineNanos())
-                .thenApplyAsync(caughtUp -> listing(nameOrAddress, limit, caughtUp.positions(), context), executor));
+                .thenApplyAsync(
+                        caughtUp -> listing(nameOrAddress, page, limit, caughtUp.positions(), context), executor));
     }
 
     private Set<Integer> segments(CallContext context) {
-        return Stream.concat(
-                        Stream.of(ClusterPlan.META_SEGMENT),
-                        context.directory().all().stream().map(PoolEntry::segment))
-                .collect(Collectors.toSet());
+        return Sets.union(
+                Set.of(ClusterPlan.META_SEGMENT),
+                SegmentPools.of(context.directory().all()).segments());
     }
 
     private Listing listing(
-            String nameOrAddress, int limit, Map<Integer, ReadPosition> positions, CallContext context) {
+            String nameOrAddress, IdPage page, int limit, Map<Integer, ReadPosition> positions, CallContext context) {
         if (featureLevel.getAsInt() < FeatureLevel.LEVEL_2) {
             // The data of those levels has no rows for BNGs yet, so the list would wrongly be empty.
             throw Problem.of(
@@ -136,8 +141,10 @@ public final class BngQueryService {
                         callers,
                         context.scope(),
                         clock.millis());
+        IdPage.Selected<BngStatus> selected = BngPages.select(matches, page, limit);
         return new Listing(
-                matches.stream().limit(limit).toList(),
+                selected.entries(),
+                selected.next(),
                 matches.size(),
                 isSearch,
                 isExpirySuspended(matches),

@@ -14,6 +14,7 @@ import io.nexus.server.mapping.BngMapper;
 import io.nexus.server.mapping.ProtoMapper;
 import io.nexus.server.radius.report.RadiusReportService;
 import io.nexus.server.service.bng.BngQueryService;
+import io.nexus.server.service.read.IdPage;
 import io.nexus.server.service.sync.ListingService;
 import io.nexus.server.service.sync.SyncService;
 
@@ -36,7 +37,10 @@ public final class BngEndpoint extends BngServiceGrpc.BngServiceImplBase {
         UnaryCalls.respond(
                 observer,
                 context -> bngs.list(
-                                request.getNameOrAddress(), ProtoMapper.freshness(request.getConsistency()), context)
+                                request.getNameOrAddress(),
+                                IdPage.of(Integer.toUnsignedLong(request.getPageSize()), request.getPageToken()),
+                                ProtoMapper.freshness(request.getConsistency()),
+                                context)
                         .thenApply(listing -> BngMapper.response(listing, request.getNameOrAddress(), context)),
                 response -> response);
     }

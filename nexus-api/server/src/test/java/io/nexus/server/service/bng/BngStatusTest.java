@@ -23,6 +23,7 @@ import io.nexus.server.service.access.CallContextFactories;
 import io.nexus.server.service.access.CallContextFactory;
 import io.nexus.server.service.access.Scope;
 import io.nexus.server.service.directory.PoolDirectory;
+import io.nexus.server.service.read.IdPage;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.rows.BngPaths;
 import io.nexus.statemachine.rows.BngRow;
@@ -267,6 +268,24 @@ final class BngStatusTest {
         assertThat(metrics()).contains("nexus_bng_silent{bng=\"z\"", "nexus_bngs{state=\"reporting\"} 1100");
     }
 
+    @Test
+    void pages_haveEachBngOnce_evenIfItsStateChangesBetweenThem() {
+        for (int i = 0; i < 1_100; i++) {
+            report("a4", Bng.named("bng-" + i));
+        }
+        ListBngsResponse first = list("", IdPage.of(1_000, ""));
+        pass(3 * MINUTE);
+        report("a4", Bng.named("bng-0"));
+        ListBngsResponse second = list("", IdPage.of(1_000, first.getNextPageToken()));
+
+        assertThat(first.toBuilder().mergeFrom(second).getBngsList())
+                .extracting(bng -> bng.getIdentities(0).getName())
+                .hasSize(1_100)
+                .isSorted()
+                .doesNotHaveDuplicates();
+        assertThat(second.getNextPageToken()).isEmpty();
+    }
+
     private void createPool(String id, String cidr) {
         cluster.pools
                 .create(
@@ -309,8 +328,15 @@ final class BngStatusTest {
     }
 
     private ListBngsResponse list(String nameOrAddress) {
+        return list(nameOrAddress, IdPage.ALL);
+    }
+
+    private ListBngsResponse list(String nameOrAddress, IdPage page) {
         return BngMapper.response(service.list(
-                        nameOrAddress, Requests.Freshness.ANY, contexts.create(Scope.ALL, LocalCluster.deadlineNanos()))
+                        nameOrAddress,
+                        page,
+                        Requests.Freshness.ANY,
+                        contexts.create(Scope.ALL, LocalCluster.deadlineNanos()))
                 .join());
     }
 

@@ -3,18 +3,25 @@ package io.nexus.server.transport.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.grpc.stub.StreamObserver;
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.v1.AsOf;
+import io.nexus.api.v1.BngServiceGrpc;
+import io.nexus.api.v1.BngStatus;
+import io.nexus.api.v1.ListBngsRequest;
+import io.nexus.api.v1.ListBngsResponse;
 import io.nexus.api.v1.ListPoolsRequest;
 import io.nexus.api.v1.ListPoolsResponse;
 import io.nexus.server.local.HttpFixture;
 import io.nexus.server.local.LocalCluster;
+import io.nexus.server.service.bng.BngStatus.State;
 import io.nexus.server.transport.ResponseMemory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -22,7 +29,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Reads lists of pools, pool groups and ISPs that are longer than the Java client's page. */
+/** Reads lists of pools, pool groups, ISPs and BNGs that are longer than the Java client's page. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ListPagesTest {
     private static final int COUNT = 260;
@@ -40,7 +47,8 @@ final class ListPagesTest {
                 cluster,
                 new PoolEndpoint(cluster.pools, cluster.lookupService),
                 new GroupEndpoint(cluster.catalogue.groups(), cluster.pools),
-                new IspEndpoint(cluster.catalogue.isps()));
+                new IspEndpoint(cluster.catalogue.isps()),
+                new OneBngOnEachPage());
         server.reportServing(() -> true);
         client = new NexusClient(List.of("127.0.0.1:" + server.port()), Duration.ofSeconds(30));
         for (String number : NUMBERS) {
@@ -74,6 +82,28 @@ final class ListPagesTest {
                 .doesNotHaveDuplicates();
         assertThat(client.catalogue().listGroups().join().getGroupsCount()).isEqualTo(COUNT);
         assertThat(client.catalogue().listIsps().join().getIspsCount()).isEqualTo(COUNT);
+    }
+
+    @Test
+    void client_putsTheSilentBngsOfAllPagesFirst() {
+        assertThat(client.listBngs(ListBngsRequest.getDefaultInstance()).join().getBngsList())
+                .extracting(BngStatus::getState)
+                .isEqualTo(Stream.of(State.values()).map(State::name).toList());
+    }
+
+    /** Has one BNG in each state, with the silent one last. */
+    private static final class OneBngOnEachPage extends BngServiceGrpc.BngServiceImplBase {
+        @Override
+        public void listBngs(ListBngsRequest request, StreamObserver<ListBngsResponse> observer) {
+            int state = request.getPageToken().isEmpty()
+                    ? State.values().length - 1
+                    : Integer.parseInt(request.getPageToken());
+            ListBngsResponse.Builder page =
+                    ListBngsResponse.newBuilder().setNextPageToken(state == 0 ? "" : Integer.toString(state - 1));
+            page.addBngsBuilder().setState(State.values()[state].name());
+            observer.onNext(page.build());
+            observer.onCompleted();
+        }
     }
 
     @Test

@@ -31,7 +31,7 @@ public final class BngRoutes {
     private void list(Exchange exchange) {
         String name = exchange.queryOrEmpty("name_or_address");
         CallContext context = exchange.context();
-        exchange.respond(bngs.list(name, exchange.freshness(), context), listing -> {
+        exchange.respond(bngs.list(name, exchange.idPage(), exchange.freshness(), context), listing -> {
             exchange.asOf(listing.asOf());
             exchange.json(200, ProtoJson.of(BngMapper.response(listing, name, context)));
         });
