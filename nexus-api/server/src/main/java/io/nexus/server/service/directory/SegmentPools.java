@@ -3,6 +3,7 @@ package io.nexus.server.service.directory;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
+import com.google.common.collect.Lists;
 import io.nexus.statemachine.command.PoolRanges;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.PoolEntry;
@@ -16,7 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Divides a caller's pools by segment, for calls that send one command to each segment. Immutable. */
+/** Sorts a caller's pools by instance and divides them by segment, once for all calls until the catalogue changes. Immutable. */
 public final class SegmentPools {
 
     /** The directory returns the same list until the catalogue changes, and weak keys are compared by identity. */
@@ -26,8 +27,10 @@ public final class SegmentPools {
     private final Map<Integer, List<Integer>> instances = new TreeMap<>();
     private final Map<Integer, List<PoolRanges.Range>> ranges = new TreeMap<>();
 
+    private final List<PoolEntry> sorted;
+
     private SegmentPools(List<PoolEntry> pools) {
-        List<PoolEntry> sorted = pools.stream()
+        sorted = pools.stream()
                 .sorted(Comparator.comparingInt(PoolEntry::instance))
                 .toList();
         Set<Integer> segmentsOfRange = new HashSet<>();
@@ -50,6 +53,13 @@ public final class SegmentPools {
 
     public static SegmentPools of(List<PoolEntry> pools) {
         return BY_LIST.getUnchecked(pools);
+    }
+
+    /** Returns the pools from this instance on, ordered by instance. */
+    public List<PoolEntry> from(int instance) {
+        int index = Collections.binarySearch(
+                Lists.transform(sorted, PoolEntry::instance), instance, Integer::compareUnsigned);
+        return sorted.subList(index < 0 ? -index - 1 : index, sorted.size());
     }
 
     /** Returns the segments that have one of the pools, in ascending order. */

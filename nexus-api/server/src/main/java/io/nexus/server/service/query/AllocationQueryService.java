@@ -10,6 +10,7 @@ import io.nexus.server.service.access.CallContext;
 import io.nexus.server.service.directory.CatalogueDirectory;
 import io.nexus.server.service.directory.PoolDirectory.PoolUsage;
 import io.nexus.server.service.directory.PoolResolver;
+import io.nexus.server.service.directory.SegmentPools;
 import io.nexus.server.service.read.ReadPosition;
 import io.nexus.server.service.read.ReplicaFreshness;
 import io.nexus.statemachine.model.GroupEntry;
@@ -20,6 +21,7 @@ import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -177,16 +179,20 @@ public final class AllocationQueryService {
         return segments;
     }
 
-    /** Returns the pools that the filter selects, ordered by instance. */
+    /** Returns the pools that the filter selects, from the token's pool on and ordered by instance. */
     @SuppressWarnings("ReferenceEquality") // START is a sentinel.
     List<PoolEntry> pools(AllocationFilter filter, PageToken from, CallContext context) {
         String id = filter.poolId();
         GroupEntry group = id == null ? null : group(id, context);
-        if (id == null || group != null) {
-            return context.directory().all().stream()
-                    .filter(pool ->
-                            group == null || group.pools().contains(pool.spec().id()))
-                    .sorted(Comparator.comparing(PoolEntry::instance, Integer::compareUnsigned))
+        if (id == null) {
+            return SegmentPools.of(context.directory().all()).from(from.instance());
+        }
+        if (group != null) {
+            return group.pools().stream()
+                    .map(context.directory()::byId)
+                    .filter(Objects::nonNull)
+                    .filter(pool -> Integer.compareUnsigned(pool.instance(), from.instance()) >= 0)
+                    .sorted(Comparator.comparingInt(PoolEntry::instance))
                     .toList();
         }
         @Nullable PoolEntry pool = context.directory().byId(id);

@@ -75,20 +75,18 @@ public final class AllocationStream implements AutoCloseable {
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // Identity is meant, and cheaper than equality.
     private synchronized Listing read() {
         PageToken from = next;
         if (from == null || isClosed) {
             throw new IllegalStateException("The allocation stream is closed or has no more pages.");
         }
         List<PoolEntry> pools = queries.pools(filter, from, context);
-        for (PoolEntry pool : pools) {
-            if (Integer.compareUnsigned(pool.instance(), from.instance()) >= 0) {
-                PageToken start = pool.instance() == from.instance() ? from : new PageToken(pool.instance(), 0);
-                return read(pool, start, pool == pools.get(pools.size() - 1));
-            }
+        if (pools.isEmpty()) {
+            return advance(new PageReader.Page(List.of(), null, Set.of()), Map.of());
         }
-        return advance(new PageReader.Page(List.of(), null, Set.of()), Map.of());
+        PoolEntry pool = pools.get(0);
+        return read(
+                pool, pool.instance() == from.instance() ? from : new PageToken(pool.instance(), 0), pools.size() == 1);
     }
 
     private Listing read(PoolEntry pool, PageToken from, boolean isLast) {

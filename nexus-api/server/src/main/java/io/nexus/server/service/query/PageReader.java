@@ -62,7 +62,7 @@ final class PageReader {
     /**
      * Reads up to {@code max} allocations. A page that reaches a scan limit is shorter, even if more matches follow.
      *
-     * @param pools ordered by instance
+     * @param pools from the token's pool on, ordered by instance
      */
     Page read(List<PoolEntry> pools, PageToken from, int max) {
         List<AllocationView> found = new ArrayList<>();
@@ -71,7 +71,7 @@ final class PageReader {
         int poolsLeft = POOLS_PER_PAGE_MAX;
         for (PoolEntry pool : pools) {
             UnitRange units = filter.units(pool.spec());
-            if (units == null || Integer.compareUnsigned(pool.instance(), from.instance()) < 0) {
+            if (units == null) {
                 continue;
             }
             PageToken start = pool.instance() == from.instance() ? from : new PageToken(pool.instance(), 0);
