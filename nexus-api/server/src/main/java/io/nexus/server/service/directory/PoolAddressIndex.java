@@ -7,13 +7,16 @@ import io.nexus.statemachine.model.Prefix;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Indexes pools by address space and one address of each pool. Allows one writer at a time and any number of readers. */
+/** Indexes pools by address space and one address or prefix of each pool. Allows one writer at a time and any number of readers. */
 final class PoolAddressIndex {
     /**
      * The number of preceding pools that a search examines. Pools of one address space overlap only while this node
@@ -51,6 +54,14 @@ final class PoolAddressIndex {
         }
     }
 
+    /** Replaces an entry so that a concurrent reader finds the pool throughout, and for a moment perhaps twice. */
+    void replace(@Nullable PoolEntry before, PoolEntry after) {
+        put(after);
+        if (before != null && !Objects.equals(addressOf.apply(before.spec()), addressOf.apply(after.spec()))) {
+            remove(before);
+        }
+    }
+
     /** Returns the pools of the address space whose indexed address lies in the range. */
     List<PoolEntry> inRange(String space, AddressRange range) {
         ConcurrentSkipListMap<Key, PoolEntry> pools = spaces.get(space);
@@ -58,6 +69,19 @@ final class PoolAddressIndex {
                 ? List.of()
                 : List.copyOf(pools.subMap(new Key(range.first(), 0), true, new Key(range.last(), -1), true)
                         .values());
+    }
+
+    /** Returns the pools of the address space whose indexed prefix contains this prefix or lies in it. */
+    Stream<PoolEntry> overlapping(String space, Prefix prefix) {
+        ConcurrentSkipListMap<Key, PoolEntry> pools = spaces.get(space);
+        if (pools == null) {
+            return Stream.empty();
+        }
+        return IntStream.rangeClosed(0, prefix.length()).boxed().flatMap(length -> {
+            Prefix first = Prefix.masked(prefix.family(), prefix.hi(), prefix.lo(), length);
+            Prefix last = length == prefix.length() ? prefix.lastAddress() : first;
+            return pools.subMap(new Key(first, 0), true, new Key(last, -1), true).values().stream();
+        });
     }
 
     /** Returns the newest pool of the address space that contains the prefix and matches the predicate. Needs an index of first addresses. */

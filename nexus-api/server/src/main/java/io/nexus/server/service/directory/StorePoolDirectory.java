@@ -106,6 +106,8 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     private final PoolAddressIndex addressIndex =
             new PoolAddressIndex(pool -> pool.addresses().first());
     private final PoolAddressIndex outsideGateways = new PoolAddressIndex(StorePoolDirectory::outsideGateway);
+    private final PoolAddressIndex everOwned =
+            new PoolAddressIndex(pool -> pool.everOwned().coveringPrefix());
     private final CatalogueDirectory catalogueDirectory = new CatalogueDirectory();
     private final BngDirectory bngs = new BngDirectory();
     private final ReservationDirectory reservations = new ReservationDirectory();
@@ -196,10 +198,15 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
 
     @Override
     public List<PoolEntry> everOverlapping(String space, Prefix prefix) {
-        return opened.values().stream()
+        return everOwned
+                .overlapping(space, prefix)
+                .map(PoolEntry::instance)
+                .sorted()
+                .distinct()
+                .map(opened::get)
+                .filter(Objects::nonNull)
                 .map(OpenedPool::pool)
-                .filter(pool -> pool.spec().space().equals(space)
-                        && pool.spec().everOwned().overlaps(prefix))
+                .filter(pool -> pool.spec().everOwned().overlaps(prefix))
                 .toList();
     }
 
@@ -507,6 +514,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
                 .toList();
         for (PoolEntry pool : pools) {
             opened.remove(pool.instance());
+            everOwned.remove(pool);
             counters.remove(pool.instance());
             blocks.remove(pool.instance());
             pendingReleases.remove(pool.instance());
@@ -582,7 +590,10 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
 
     private void applyPool(int instance, byte @Nullable [] value) {
         if (value == null) {
-            opened.remove(instance);
+            OpenedPool before = opened.remove(instance);
+            if (before != null) {
+                everOwned.remove(before.pool);
+            }
         } else {
             PoolRow row = PoolRow.decode(value);
             OpenedPool before = opened.get(instance);
@@ -593,6 +604,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
                 restoring.add(instance); // until the restoration row that follows reports the stage
             }
             opened.put(instance, new OpenedPool(row.entry(), row.sealed(), size));
+            everOwned.replace(before == null ? null : before.pool, row.entry());
             boolean rangeChanged = before != null
                     && !before.pool
                             .spec()

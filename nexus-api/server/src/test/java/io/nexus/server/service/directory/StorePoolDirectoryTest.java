@@ -59,6 +59,24 @@ class StorePoolDirectoryTest {
     }
 
     @Test
+    void everOverlapping_findsWiderAndNarrowerPools_alsoSealedOnes() {
+        PoolEntry successor = TestLog.pool("wide", "100.64.0.0/16", 2, 1);
+        segment.open(pool);
+        segment.seal(pool);
+        segment.open(successor);
+        segment.open(TestLog.pool("next", "100.65.0.0/24", 3, 1));
+
+        assertThat(directory.everOverlapping("default", TestLog.prefix("100.64.0.9/32")))
+                .containsExactly(pool, successor);
+        assertThat(directory.everOverlapping("default", TestLog.prefix("100.64.0.0/20")))
+                .containsExactly(pool, successor);
+        assertThat(directory.everOverlapping("default", TestLog.prefix("100.64.1.0/24")))
+                .containsExactly(successor);
+        assertThat(directory.everOverlapping("other", TestLog.prefix("100.64.0.9/32")))
+                .isEmpty();
+    }
+
+    @Test
     void use_followsTheCounters() {
         segment.open(pool);
         segment.allocate(pool, "one");
