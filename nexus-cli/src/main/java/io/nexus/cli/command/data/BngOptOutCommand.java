@@ -5,6 +5,7 @@ import io.nexus.api.client.ReadAt;
 import io.nexus.api.v1.BngServiceGrpc;
 import io.nexus.api.v1.ListPoolsRequest;
 import io.nexus.api.v1.ListingRequest;
+import io.nexus.api.v1.ListingResponse;
 import io.nexus.cli.command.option.NonEmptyConverter;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.common.CommandException;
@@ -12,6 +13,7 @@ import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Responses;
 import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.output.JsonOutput;
+import io.nexus.cli.transfer.export.ReadAhead;
 import io.nexus.statemachine.command.ListingStep;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,14 +56,20 @@ public final class BngOptOutCommand implements Callable<Integer> {
     public Integer call() {
         List<String> left = new ArrayList<>();
         try (NexusClient client = server.client(server.servers(), Duration.ZERO)) {
-            for (String pool : poolIds.isEmpty() ? allPools(client) : poolIds) {
-                ListingRequest request = ListingRequest.newBuilder()
-                        .setBng(bng)
-                        .setPoolId(pool)
-                        .setStep(ListingStep.Action.OPT_OUT.name())
-                        .build();
-                if (Responses.await(client.ask(BngServiceGrpc.getApplyListingMethod(), request))
-                        .getOptedIn()) {
+            List<String> pools = poolIds.isEmpty()
+                    ? allPools(client)
+                    : poolIds.stream().distinct().toList();
+            ReadAhead<ListingResponse> calls = new ReadAhead<>(
+                    pools,
+                    pool -> client.ask(
+                            BngServiceGrpc.getApplyListingMethod(),
+                            ListingRequest.newBuilder()
+                                    .setBng(bng)
+                                    .setPoolId(pool)
+                                    .setStep(ListingStep.Action.OPT_OUT.name())
+                                    .build()));
+            for (String pool : pools) {
+                if (Responses.await(calls.take(pool)).getOptedIn()) {
                     left.add(pool);
                 }
             }

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Starts the calls for the next pools while the caller writes the current one, so that each pool does not cost a round trip. */
+/** Starts the calls for the next pools while the caller handles the current one, so that each pool does not cost a round trip. */
 public final class ReadAhead<R> {
 
     /** The first pages of this many pools fit easily into the node's budget for responses. */
