@@ -2,7 +2,6 @@ package io.nexus.server.service.bng;
 
 import static io.nexus.cluster.common.concurrent.Futures.guarded;
 
-import com.google.common.collect.Sets;
 import io.nexus.cluster.error.Problem;
 import io.nexus.server.service.Requests;
 import io.nexus.server.service.access.CallContext;
@@ -14,7 +13,6 @@ import io.nexus.server.service.read.ReadPosition;
 import io.nexus.server.service.read.ReplicaFreshness;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Bng;
-import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.PoolEntry;
@@ -112,9 +110,7 @@ public final class BngQueryService {
     }
 
     private Set<Integer> segments(CallContext context) {
-        return Sets.union(
-                Set.of(ClusterPlan.META_SEGMENT),
-                SegmentPools.of(context.directory().all()).segments());
+        return SegmentPools.of(context.directory().all()).segmentsWithMeta();
     }
 
     private Listing listing(

@@ -5,6 +5,7 @@ import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
 import com.google.common.collect.Lists;
 import io.nexus.statemachine.command.PoolRanges;
+import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.PoolEntry;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Sorts a caller's pools by instance and divides them by segment, once for all calls until the catalogue changes. Immutable. */
 public final class SegmentPools {
@@ -65,6 +67,13 @@ public final class SegmentPools {
     /** Returns the segments that have one of the pools, in ascending order. */
     public Set<Integer> segments() {
         return Collections.unmodifiableSet(instances.keySet());
+    }
+
+    /** Adds the meta group to {@link #segments}, because a read of all pools also depends on the catalogue. */
+    public Set<Integer> segmentsWithMeta() {
+        Set<Integer> all = new TreeSet<>(instances.keySet());
+        all.add(ClusterPlan.META_SEGMENT);
+        return all;
     }
 
     /** Returns the pools of one of the {@link #segments}, in the shortest form that the feature level allows. */

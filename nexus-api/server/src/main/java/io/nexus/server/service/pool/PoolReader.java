@@ -76,12 +76,8 @@ public final class PoolReader {
                 .await(
                         freshness,
                         true,
-                        () -> {
-                            Set<Integer> segments = new TreeSet<>(SegmentPools.of(PoolService.entries(space, context))
-                                    .segments());
-                            segments.add(META_SEGMENT);
-                            return segments;
-                        },
+                        () -> SegmentPools.of(PoolService.entries(space, context))
+                                .segmentsWithMeta(),
                         context.deadlineNanos())
                 .thenApply(replicas -> {
                     Map<Integer, ReadPosition> positions = replicas.positions();

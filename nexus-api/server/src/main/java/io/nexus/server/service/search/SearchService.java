@@ -9,11 +9,10 @@ import io.nexus.cluster.replication.records.Records;
 import io.nexus.server.service.Requests;
 import io.nexus.server.service.access.CallContext;
 import io.nexus.server.service.directory.CatalogueDirectory;
+import io.nexus.server.service.directory.SegmentPools;
 import io.nexus.server.service.read.ReadPosition;
 import io.nexus.server.service.read.ReplicaFreshness;
-import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.Ids;
-import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,8 +22,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Searches this node's replicas for one text. Thread-safe; never blocks, because the executor does the reading. Futures
@@ -83,10 +80,7 @@ public final class SearchService {
     }
 
     private static Set<Integer> segments(CallContext context) {
-        return Stream.concat(
-                        Stream.of(ClusterPlan.META_SEGMENT),
-                        context.directory().all().stream().map(PoolEntry::segment))
-                .collect(Collectors.toSet());
+        return SegmentPools.of(context.directory().all()).segmentsWithMeta();
     }
 
     private Result search(SearchText text, ReplicaFreshness caughtUp, CallContext context) {
