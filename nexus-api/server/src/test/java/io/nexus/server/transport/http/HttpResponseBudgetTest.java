@@ -5,12 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nexus.server.local.HttpFixture;
+import io.nexus.server.local.LocalCluster;
+import io.nexus.server.service.Idempotency;
+import io.nexus.server.service.NewPools;
 import io.nexus.server.transport.ResponseMemory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -22,12 +27,19 @@ final class HttpResponseBudgetTest {
     @Test
     void largeResponse_isRefused_untilTheClientThatDoesNotReadHasLeft() throws IOException {
         // JSON doubles the length of quotation marks, so fewer pools suffice.
-        String metadata = IntStream.range(0, 32)
-                .mapToObj(key -> "\"k%d\":\"%s\"".formatted(key, "\\\"".repeat(256)))
-                .collect(Collectors.joining(",", "\"metadata\":{", "}"));
+        Map<String, String> metadata =
+                IntStream.range(0, 32).boxed().collect(Collectors.toMap(key -> "k" + key, key -> "\"".repeat(256)));
         try (HttpFixture http = new HttpFixture()) {
-            for (int i = 0; i <= ResponseMemory.BYTES_MAX / 2 / metadata.length(); i++) {
-                http.pool("p" + i, "10.%d.%d.0/24".formatted(i / 256, i % 256), metadata);
+            for (int i = 0; i < ResponseMemory.BYTES_MAX / 2 / (32 * 2 * 256); i++) {
+                String cidr = "10.%d.%d.0/24".formatted(i / 256, i % 256);
+                http.cluster
+                        .pools
+                        .create(
+                                NewPools.of("p" + i, cidr, 0, "", List.of(), List.of(), "", 180, metadata),
+                                "",
+                                Idempotency.NONE,
+                                LocalCluster.deadline())
+                        .join();
             }
             try (Socket stalled = new Socket()) {
                 stalled.setReceiveBufferSize(4_096);
