@@ -22,19 +22,25 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
 from typing import Any
-from urllib.parse import urlencode
+from urllib.parse import unquote, urlencode
 
 ROOT = Path(__file__).resolve().parents[2]
-SIZES = [(100, 20), (10_000, 20), (10_000, 500)]  # pools and BNGs
+TIMEOUT_SECONDS = 60  # for one call, and for one run of a command
+IDLE_SECONDS = 5  # the period at which a node checks its BNGs
 
-# These change the cluster's members or clock, restore or repair data, need credentials or files, never end, or call no node.
+# These change the cluster's members or clock, restore or repair data, need credentials or files, send packets to a BNG, never end, or call no node.
+# POST /api/v1/verify only starts the work that AuditService/Verify measures.
 SKIPPED = re.compile(
-    r"(Recovery|Restore|Clock|Credential|Membership|Stream|Watch)Service/|/(Join|CreateJoinToken|\w+Node|FinalizeUpgrade|RepairPool)$"
-    r"|/(watch|repair)$|^nexus (watch|init|cert|key|serve|token|join|drain|leave|remove|clock|upgrade finalize|import|restore|segment"
-    r"|demo|bench|archive|completion|help|apply|backup|bng sync|pool (share|learn|resume))")
-# The order in which an object's operations can succeed. All others come between the second and the third.
-ORDER = [r"(?i)create|put|offer|POST /api/v1/(pools|groups)$| set$| add$", r"(?i)allocate$|POST /api/v1/allocations$|/Reserve|POST.*reservations",
-         r"(?i)release|decline|unreserve|remove", r"(?i)delete(?!.*pool)", r"(?i)delete"]
+    r"(Recovery|RecoveryPeer|Restore|Clock|Credential|Stream|Watch)Service/|/(Join|CreateJoinToken|\w+Node|FinalizeUpgrade|RepairPool|Disconnect)$"
+    r"|/(watch|repair)$|POST /api/v1/verify|^nexus (watch|init|cert|key|serve|token|join|drain|leave|remove|clock|upgrade finalize|import|restore"
+    r"|segment|demo|bench|archive|completion|help|apply|backup|bng sync-all|pool (share|learn|resume))")
+# The order in which an object's operations can succeed. All others come between the third and the fourth.
+ORDER = [r"CreatePool|POST /api/v1/pools$|pool create", r"(?i)create|put|offer|POST /api/v1/groups$| set$| add$",
+         r"(?i)allocate$|POST /api/v1/allocations$|/Reserve|POST.*reservations", r"(?i)release|decline|unreserve|remove|opt-out",
+         r"(?i)delete(?!.*pool)(?<!pool delete)", r"(?i)delete"]
+
+# These end a lease, so each of their calls needs a new one.
+ENDS_LEASE = re.compile(r"AllocationService/(Release|Decline)|decline$|POST /release|DELETE /api/v1/allocations|nexus release")
 
 # A call gets these values for those of its fields that it has. {n} is the number of the call, so that each write is a new one.
 Fields = dict[str, Any]
@@ -49,11 +55,16 @@ FIELDS: list[tuple[str, Fields]] = [
     (r"RequestTable", {"gateway_id": "bng-0"}),
     (r"ReleaseGateway|/gateways/", {"gateway_id": "idle", "gateway": "idle", "pool_id": None}),
     (r"ByIP|WhoHad|(?i:explain)|Disconnect|by-ip|history", dict.fromkeys(SAMPLES) | {"ip": "100.64.0.2"}),
+    (r"WhoHad", {"from_ms": 1, "to_ms": int(time.time() + 86_400) * 1000}),
+    (r"(?i)collisions", {"all": True}),
+    (r"Block|/blocks", {"pool_id": "routed", "id": "routed"}),
+    (r"(Bind|Release)Block|(POST|DELETE).*/blocks", {"prefix": "11.{n}.0/24", "gateway_id": "bng-0"}),
     (r"(?i)search", {"text": "jane", "q": "jane", "query": "jane"}),
     (r"KeyspaceService/Get", {"key": "/nexus/pools/homes/config"}),
     (r"KeyspaceService/List|/keys", {"path": "/nexus/pools"}),
     (r"Listing$", {"bng": "bng-1"}),
-    (r"GetPool|GetUsage|GetAddressMap|/pools/", {"id": "homes"}),
+    (r"ApplyListing", {"step": "NOTE_FAILURE", "failure": "no answer", "period_seconds": 300}),
+    (r"GetPool|GetUsage|GetAddressMap|/pools/(?!.*blocks)", {"id": "homes"}),
     (r"/Reserve|/Unreserve|(POST|DELETE).*reservations", {"ip": "100.{n}.9"}),
     (r"CreatePool", {"spec": NEW_POOL}),
     (r"UpdatePool", {"spec": {"id": "new-{n}", "draining": 1}, "fields": ["draining"]}),
@@ -66,6 +77,16 @@ FIELDS: list[tuple[str, Fields]] = [
     (r"radius/access", RADIUS),
     (r"radius/accounting", RADIUS | {"Acct-Status-Type": "Start", "Framed-IP-Address": "100.{n}.7"}),
 ]
+# The arguments of the commands whose first example in the reference does not fit this cluster, or cannot be repeated.
+ARGUMENTS = {
+    "pool create": "new-{n} --cidr 172.{n}.0/24", "pool delete": "new-{n}", "pool dismiss-collisions": "homes --all",
+    "isp delete": "acme --force", "group create": "residential new-{n}", "group update": "residential new-{n} homes",
+    "allocate": "user-{n} --pool homes", "confirm": "user-{n} --pool homes", "renew": "user-{n} --pool homes", "release": "user-{n} --pool homes",
+    "block bind": "11.{n}.0/24 --pool routed --bng bng-0", "block release": "11.{n}.0/24 --pool routed",
+    "reservation add": "homes 100.{n}.9 --subscriber reserved-{n}", "reservation remove": "homes 100.{n}.9",
+    "bng sync": "bng-3 --apply --complete --every 5m --as-of 1s --file table.txt", "bng opt-out": "bng-3",
+    "disconnect": "bng-1-10 --dry-run", "bng request-table": "bng-0", "whohad": "100.64.0.2 --from 2020-01-01T00:00Z", "export": "--to {n}.jsonl",
+}
 
 
 def fields_of(operation: str, number: str) -> Fields:
@@ -113,14 +134,15 @@ class Node:
     def rpc(self, name: str, request: str, number: str) -> str:
         data = self.encode(request, fields_of(name, number))
         headers = self.directory / "headers"
-        subprocess.run(["curl", "-s", "--http2-prior-knowledge", "--noproxy", "*", "-m", "30", "-D", str(headers), "--data-binary", "@-",
-                        "-H", "content-type: application/grpc", "-H", "te: trailers", f"http://127.0.0.1:{self.port}/nexus.v1.{name}"],
+        subprocess.run(["curl", "-s", "--http2-prior-knowledge", "--noproxy", "*", "-m", str(TIMEOUT_SECONDS), "-D", str(headers),
+                        "--data-binary", "@-", "-H", "content-type: application/grpc", "-H", "te: trailers",
+                        f"http://127.0.0.1:{self.port}/nexus.v1.{name}"],
                        input=b"\0" + len(data).to_bytes(4, "big") + data, capture_output=True)
         message = re.search(r"grpc-message: (.*)", headers.read_text())
         return "" if "grpc-status: 0" in headers.read_text() else message[1] if message else "no status"
 
     def http(self, method: str, path: str, body: Fields | None = None) -> str:
-        connection = http.client.HTTPConnection("127.0.0.1", self.port + 1, timeout=30)
+        connection = http.client.HTTPConnection("127.0.0.1", self.port + 1, timeout=TIMEOUT_SECONDS)
         connection.request(method, path, None if body is None else json.dumps(body), {"Content-Type": "application/json"})
         response = connection.getresponse()
         text = response.read()
@@ -141,8 +163,8 @@ class Node:
         return self.http(method, f"{path}?{urlencode(query)}" if query else path, body)
 
     def command(self, example: str, number: str = "") -> str:
-        done = subprocess.run([self.launcher, *shlex.split(example)[1:], "--server", f"127.0.0.1:{self.port}"], cwd=self.directory,
-                              stdin=subprocess.DEVNULL, capture_output=True, text=True)
+        done = subprocess.run([self.launcher, *shlex.split(example.replace("{n}", number))[1:], "--server", f"127.0.0.1:{self.port}"],
+                              cwd=self.directory, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=TIMEOUT_SECONDS)
         return "" if done.returncode == 0 else f"exit code {done.returncode} {done.stderr}"
 
     def operations(self) -> Iterator[tuple[str, Callable[[str], str]]]:
@@ -155,7 +177,8 @@ class Node:
         names = re.findall(r"^#+ (nexus .*)", commands, re.M)
         for name in (name for name in names if not any(other.startswith(name + " ") for other in names)):
             example = re.search(rf"^{name}( .*)?$", commands, re.M)
-            yield name, partial(self.command, example[0] if example else name)
+            arguments = ARGUMENTS.get(name.removeprefix("nexus "))
+            yield name, partial(self.command, f"{name} {arguments}" if arguments else example[0] if example else name)
 
 
 def grow(node: Node, before: tuple[int, int], size: tuple[int, int]) -> None:
@@ -174,45 +197,75 @@ def grow(node: Node, before: tuple[int, int], size: tuple[int, int]) -> None:
 
     with ThreadPoolExecutor(32) as threads:
         for add, numbers in ((add_pool, range(before[0], size[0])), (add_bng, range(before[1], size[1]))):
-            if error := next(filter(None, threads.map(add, numbers)), None):
-                sys.exit(f"bench/growth: {error}")
+            for number, error in zip(numbers, threads.map(add, numbers)):
+                if error:
+                    threads.shutdown(cancel_futures=True)
+                    sys.exit(f"bench/growth: {error}")
+                if number % 1000 == 999:
+                    print(f"        created {number + 1} of {numbers.stop}", file=sys.stderr)
 
 
-def measure(node: Node, only: str, calls: int) -> None:
+def measure(node: Node, sizes: list[tuple[int, int]], only: str, calls: int) -> bool:
+    """Prints the table, and returns whether every operation succeeded."""
     def rank(name: str) -> float:
-        return next((index for index, pattern in enumerate(ORDER) if re.search(pattern, name)), 1.5)
+        return next((index for index, pattern in enumerate(ORDER) if re.search(pattern, name)), 2.5)
 
     operations = sorted((each for each in node.operations() if re.search(only, each[0]) and not SKIPPED.search(each[0])),
                         key=lambda each: rank(each[0]))
     if error := (node.command("nexus status --wait 60") or node.http("POST", "/api/v1/pools", {"id": "homes", "cidr": "100.64.0.0/10"})
-                 or node.http("POST", "/api/v1/allocations", {"pool_id": "homes", "subscriber_id": "jane"})):
+                 or node.http("POST", "/api/v1/allocations", {"pool_id": "homes", "subscriber_id": "jane"})
+                 or node.http("POST", "/api/v1/pools", {"id": "routed", "cidr": "11.64.0.0/10", "block_length": 24})):
         sys.exit(f"bench/growth: {error}")
+    (node.directory / "table.txt").write_text("".join(f"10.0.3.{host}\n" for host in range(10, 15)))  # the sessions of bng-3
     millis: dict[str, list[float]] = {name: [] for name, _ in operations}
     errors: dict[str, str] = {}
-    for stage, size in enumerate(SIZES):
-        grow(node, SIZES[stage - 1] if stage else (0, 0), size)
-        time.sleep(1)
+    start = time.monotonic()
+    stages = [sizes[0], *sizes]  # The first one warms the node up, and its figures are dropped.
+    for stage, size in enumerate(stages):
+        grow(node, stages[stage - 1] if stage else (0, 0), size)
+        time.sleep(IDLE_SECONDS)
         began = node.cpu_seconds()
-        time.sleep(2)
-        idle = (node.cpu_seconds() - began) / 2
-        print(f"{size[0]} pools, {size[1]} BNGs: the idle node uses {1000 * idle:.0f} ms per second", file=sys.stderr)
+        time.sleep(IDLE_SECONDS)
+        idle = (node.cpu_seconds() - began) / IDLE_SECONDS
+        millis.setdefault("one idle second", []).append(1000 * idle)
+        print(f"{time.monotonic() - start:4.0f} s  {size[0]} pools and {size[1]} BNGs, one idle second: {1000 * idle:.1f} ms", file=sys.stderr)
         for name, call in operations:
-            # The RPCs, the routes and the routes without a version each work on their own objects.
-            family = 0 if "Service/" in name else 1 if "/api/" in name else 2
+            if stage == 0 and name.startswith("nexus"):
+                millis[name].append(0)  # A command is slow to start, and its calls are warmed up as RPCs.
+                continue
+            # The RPCs, the routes, the routes without a version and the commands each work on their own objects.
+            family = 0 if "Service/" in name else 1 if "/api/" in name else 2 if "/" in name else 3
             samples = []
-            for number in range(1 if name.startswith("nexus") else calls):
+            for count in range(1 if name.startswith("nexus") else calls):
+                number = f"{70 + 4 * stage + family}.{count}"
+                if ENDS_LEASE.search(name):
+                    node.http("POST", "/api/v1/allocations", {"pool_id": "homes", "subscriber_id": f"user-{number}"})
                 cpu, wall = node.cpu_seconds(), time.monotonic()
-                error = call(f"{70 + 3 * stage + family}.{number}")
+                try:
+                    error = call(number)
+                except (OSError, subprocess.TimeoutExpired) as failure:
+                    error = str(failure)
                 samples.append(max(0, node.cpu_seconds() - cpu - idle * (time.monotonic() - wall)))
-                errors[name] = errors.get(name) or " ".join(error.split())[:110]
+                if error:
+                    errors.setdefault(name, " ".join(unquote(error).split())[:200])
+                    break
             millis[name].append(1000 * statistics.median(samples))
-    print(f"{'pools / BNGs':<50}" + "".join(f"{f'{pools} / {bngs}':>13}" for pools, bngs in SIZES) + "  first error")
-    for name, row in sorted(millis.items(), key=lambda each: each[1][0] - max(each[1])):
-        print(f"{name:<50}" + "".join(f"{each:13.1f}" for each in row) + f"  {errors[name]}")
+            print(f"{time.monotonic() - start:4.0f} s  {name}: {millis[name][-1]:.1f} ms  {errors.get(name, '')}", file=sys.stderr)
+    print(f"{'pools / BNGs':<50}" + "".join(f"{f'{pools} / {bngs}':>13}" for pools, bngs in sizes) + "  first error")
+    for name, row in sorted(millis.items(), key=lambda each: each[1][1] - max(each[1][1:])):
+        print(f"{name:<50}" + "".join(f"{each:13.1f}" for each in row[1:]) + f"  {errors.get(name, '')}")
+    return not errors
+
+
+def size_of(text: str) -> tuple[int, int]:
+    pools, bngs = text.split("/")
+    return int(pools), int(bngs)
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--sizes", type=size_of, nargs="+", default=[(100, 20), (10_000, 20), (10_000, 500)], metavar="POOLS/BNGS",
+                        help="the sizes, in increasing order (default: 100/20 10000/20 10000/500)")
     parser.add_argument("--only", default="", metavar="REGEX", help="measure only the operations whose names match")
     parser.add_argument("--calls", type=int, default=5, choices=range(1, 256), metavar="N", help="the calls of each RPC and route (default: 5)")
     parser.add_argument("--launcher", default=str(ROOT / "scripts/nexus"), help="the nexus command to measure")
@@ -222,7 +275,7 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as directory:
         node = Node(os.path.abspath(options.launcher), Path(directory), options.port)
         try:
-            measure(node, options.only, options.calls)
+            sys.exit(0 if measure(node, options.sizes, options.only, options.calls) else 1)
         finally:
             node.process.kill()
             node.process.wait()
