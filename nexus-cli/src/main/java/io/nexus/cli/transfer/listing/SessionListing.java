@@ -268,9 +268,8 @@ public final class SessionListing {
             // name.
             boolean isUserName = !name.startsWith("unknown-")
                     && !(name.contains(":") && CLIENT_ID.matcher(name).matches());
-            // A name with undecodable bytes would differ from the holder's name, and so show a conflict that does not
-            // exist.
-            if (isUserName && name.indexOf(ListingText.UNDECODABLE) < 0 && Ids.subscriberProblem(name) == null) {
+            // A name with undecodable bytes is kept, because a row without a name would count as the holder's.
+            if (isUserName && Ids.subscriberProblem(name) == null) {
                 addressesIn(row.cells().getOrDefault("ip", ""))
                         .forEach(address -> names.merge(address, List.of(name), SessionListing::union));
             }

@@ -45,12 +45,15 @@ class ListingEncodingTest {
 
     @ParameterizedTest
     @CsvSource({"windows-1251, пётр", "ISO-8859-1, Müller", "GBK, 张三"})
-    void aNameThatIsNotUtf8_isUnknown_andItsAddressCounts(String encoding, String name) throws IOException {
-        SessionListing listing = table(name.getBytes(Charset.forName(encoding)), "100.64.0.33");
+    void aNameThatIsNotUtf8_isKept_soThatItsRowCannotPassForTheHolders(String encoding, String name)
+            throws IOException {
+        byte[] bytes = name.getBytes(Charset.forName(encoding));
+
+        SessionListing listing = table(bytes, "100.64.0.33");
 
         listing.requireTable();
         assertThat(listing.doubts(0)).isEmpty();
-        assertThat(listing.unitsOf(POOL).values()).containsExactly(List.of("zoë"), List.of());
+        assertThat(listing.unitsOf(POOL).values()).containsExactly(List.of("zoë"), List.of(new String(bytes, UTF_8)));
     }
 
     @ParameterizedTest
