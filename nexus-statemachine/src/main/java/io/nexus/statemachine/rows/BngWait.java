@@ -85,7 +85,8 @@ public sealed interface BngWait {
     /**
      * A table, a listing or the operator's waiver has ended the wait at {@code atMillis}.
      *
-     * @param lastCallMillis for a waived newcomer, the time until which it was awaited
+     * @param lastCallMillis the last call of a BNG whose {@link Table} was awaited. A waived {@link Newcomer} has no calls, and keeps
+     *     its {@code untilMillis} here instead. Otherwise 0.
      */
     record Done(Bng bng, long lastCallMillis, long atMillis) implements BngWait {
         @Override
@@ -94,7 +95,10 @@ public sealed interface BngWait {
         }
     }
 
-    /** Dates the first call of any BNG to a WATCHING pool, from which the other BNGs get time to call. */
+    /**
+     * Dates the first call of any BNG to a WATCHING pool. It counts as done because no table is due for it, but {@link
+     * LearningRow#awaitsFirstTables} still gives the other BNGs three call intervals from this time.
+     */
     record FirstCall(long lastCallMillis) implements BngWait {
         /** No real BNG has an empty id. */
         private static final Bng NO_BNG = Bng.ofApi("");

@@ -86,7 +86,7 @@ public final class BngIndex {
         return sessionsByPath.getOrDefault(bng, Map.of()).getOrDefault(path, 0);
     }
 
-    /** True if a session at the BNG has reported, so that it has more than logins, or if it has a claim to renew. */
+    /** True while a lease lists a session of the BNG that has reported and not stopped, or the BNG has a claim to renew. */
     public boolean hasReports(Bng bng) {
         return bng.isOnApi() ? claims.renewalMillis(bng.name()) > 0 : sessionsByPath.containsKey(bng);
     }

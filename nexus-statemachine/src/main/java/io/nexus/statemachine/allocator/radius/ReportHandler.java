@@ -362,7 +362,7 @@ public final class ReportHandler {
         }
         return !report.is(Flag.STOP)
                 && !precedesRepair
-                && (reference == Reference.NAMED || (tracker.isListed() && !lost.isMarked(row.usage())));
+                && (reference == Reference.NAMED || (tracker.isListed() && !lost.isKeptUnverified(row.usage())));
     }
 
     private void extend(

@@ -23,7 +23,10 @@ import java.util.stream.Stream;
 
 /** Decides which BNGs the {@link LearningRow} of a pool lists, and what the pool awaits from each. It writes nothing. */
 record AwaitedBngs(PoolState pool, SegmentRules rules, long nowMillis) {
-    /** Returns the row with the BNGs that have got a session in the pool, and without those that have none left. */
+    /**
+     * Returns the row with the BNGs that have got a session in the pool, and without those that have none left. For a RADIUS BNG,
+     * {@code hasReports} is true from a session's first report, even a Start, for as long as a lease lists it as running, even in silence.
+     */
     LearningRow refreshed() {
         LearningRow row = pool.lostWrites().row();
         Map<Bng, BngWait> bngs = new TreeMap<>();

@@ -43,11 +43,10 @@ public final class ReportEvidence {
         }
         LearningRow row = phases.row();
         long reportedByMillis = phases.now() + SessionLiveness.evidenceMillis(intervalMillis);
-        // The added millisecond takes the earliest end past the fixed wait, which records that a packet has come.
         if (row.phase() == Phase.WATCHING) {
-            phases.learnUntil(Math.max(row.operatorWaitEndMillis() + 1, reportedByMillis), row.bngs());
+            phases.learnUntil(endAfterFirstPacket(row.operatorWaitEndMillis(), reportedByMillis), row.bngs());
         } else if (hasHadNoPacket()) {
-            phases.learnUntil(Math.max(row.untilMillis() + 1, reportedByMillis), row.bngs());
+            phases.learnUntil(endAfterFirstPacket(row.untilMillis(), reportedByMillis), row.bngs());
         }
         if (phases.transaction().rules().learnsOnlyFromReports()
                 && !bng.isOnApi()
@@ -57,9 +56,15 @@ public final class ReportEvidence {
         }
     }
 
+    /** The result exceeds the wait by a millisecond at least, from which {@link #hasHadNoPacket} can tell that a packet has come. */
+    private static long endAfterFirstPacket(long waitEndMillis, long reportedByMillis) {
+        return Math.max(waitEndMillis + 1, reportedByMillis);
+    }
+
     /**
-     * True if a learning pool has only its fixed wait so far. An outage can prolong a wait for lost leases, so the earliest end then shows
-     * nothing. An earlier packet would have left a newcomer instead, provided that the row has room for one.
+     * True if a learning pool has only its fixed wait so far. Repeated logins do not prolong the wait, because the first one moves the
+     * earliest end past the fixed wait, and its newcomer makes {@code areAllOfOtherPools} false. An outage can also prolong a wait for
+     * lost leases, so during that wait only the newcomer shows an earlier packet, provided that the row has room for one.
      */
     private boolean hasHadNoPacket() {
         LearningRow row = phases.row();
@@ -97,7 +102,8 @@ public final class ReportEvidence {
     /**
      * Notes an Interim-Update, which extends the {@linkplain ReportingPeriods period} of its BNG.
      *
-     * @param intervalMillis the session's interval if the report was on time; otherwise 0
+     * @param intervalMillis the time since the session's previous report if {@link ReportInterval} finds it on time; otherwise 0. On time
+     *     means at least 45 s and at most 1.5 expected intervals, so a gap of two is late unless the previous gap was about as long.
      * @param isUnheard the report is the first since the loss to show that its address is in use
      */
     public void onUpdate(Bng bng, long sentAtMillis, long intervalMillis, boolean isUnheard) {
@@ -153,7 +159,7 @@ public final class ReportEvidence {
 
     /**
      * Adds an outage of the cluster to the earliest end, because no session could report in it. Once a minute, replaces the intervals that
-     * have proved too long.
+     * have proved too long. An outage does not move a {@link Newcomer}'s own time.
      */
     void onTimePassed(long previousMillis) {
         if (!phases.pool().lostWrites().isLearning()) {
@@ -170,8 +176,9 @@ public final class ReportEvidence {
         }
         // The earliest end assumed the same interval. It shrinks too, but lasts for one more interval at least.
         long excess = SessionLiveness.evidenceMillis(longestInterval(row.bngs()) - longestInterval(bngs));
-        long earliest = Math.max(row.fixedWaitEndMillis(), now + longestInterval(bngs));
-        phases.learnUntil(Math.min(until, Math.max(earliest, until - excess)), bngs);
+        long lowerLimit = Math.max(row.fixedWaitEndMillis(), now + longestInterval(bngs));
+        long spareMillis = Math.max(0, until - lowerLimit);
+        phases.learnUntil(until - Math.min(excess, spareMillis), bngs);
     }
 
     private BngWait remeasured(BngWait wait) {

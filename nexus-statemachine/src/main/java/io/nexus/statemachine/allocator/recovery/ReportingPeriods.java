@@ -31,7 +31,8 @@ record ReportingPeriods(SegmentRules rules, long outageEndedMillis) {
     private static final int JITTER_DIVISOR = 16;
 
     /**
-     * Returns the period after a report.
+     * Returns the period after a report. A period that was done is no longer so if the report shows a longer interval that it is too
+     * short for, or if the third strict rule asks for one more interval.
      *
      * @param measuredMillis the time since the session's previous report, if it was on time; otherwise 0
      * @param isUnheard the pool had not heard the session since the loss
@@ -47,9 +48,10 @@ record ReportingPeriods(SegmentRules rules, long outageEndedMillis) {
         if (known.isSilent(atMillis) || (!known.isDone() && (endsPause || known.firstMillis() < outageEndedMillis))) {
             return new Reports(known.bng(), interval, atMillis, atMillis);
         }
-        long firstForOneMore = atMillis + interval - known.neededMillis();
-        if (isUnheard && isStrict(known) && firstForOneMore > known.firstMillis() + jitter) {
-            return new Reports(known.bng(), interval, firstForOneMore, Math.max(atMillis, known.lastMillis()));
+        // A period with this beginning is done one interval after this report.
+        long postponedFirst = atMillis + interval - known.neededMillis();
+        if (isUnheard && isStrict(known) && postponedFirst > known.firstMillis() + jitter) {
+            return new Reports(known.bng(), interval, postponedFirst, Math.max(atMillis, known.lastMillis()));
         }
         Reports next = new Reports(known.bng(), interval, known.firstMillis(), atMillis);
         // With few sessions, a stored end that lags would make the gap to the next report look like a pause.

@@ -99,14 +99,14 @@ public final class TableEvidence {
             return;
         }
         Map<Bng, BngWait> bngs = new TreeMap<>();
-        long ownEnd = 0;
-        long othersEnd = row.fixedWaitEndMillis();
+        long explainedByThisBng = 0;
+        long neededWithoutThisBng = row.fixedWaitEndMillis();
         for (BngWait each : row.bngs()) {
             if (isMeant.test(each.bng())) {
-                ownEnd = Math.max(ownEnd, prolongedUntilMillis(each));
+                explainedByThisBng = Math.max(explainedByThisBng, prolongedUntilMillis(each));
                 bngs.put(each.bng(), new Done(each.bng(), 0, phases.now()));
             } else {
-                othersEnd = Math.max(othersEnd, prolongedUntilMillis(each));
+                neededWithoutThisBng = Math.max(neededWithoutThisBng, prolongedUntilMillis(each));
                 bngs.put(each.bng(), each);
             }
         }
@@ -114,13 +114,15 @@ public final class TableEvidence {
             if (bngs.size() < phases.bngs().max()) {
                 boolean wasUnlisted = bngs.putIfAbsent(bng, new Done(bng, 0, phases.now())) == null;
                 if (wasUnlisted || !phases.pool().bngs().hasReports(bng)) { // it has only logins
-                    ownEnd = Math.max(
-                            ownEnd, row.loss().endedMillis() + phases.bngs().waitWithoutReportsMillis(bng));
+                    explainedByThisBng = Math.max(
+                            explainedByThisBng,
+                            row.loss().endedMillis() + phases.bngs().waitWithoutReportsMillis(bng));
                 }
             }
         }
+        boolean hasOtherCause = row.untilMillis() > explainedByThisBng;
         phases.learnUntil(
-                row.untilMillis() > ownEnd ? row.untilMillis() : Math.min(row.untilMillis(), othersEnd),
+                hasOtherCause ? row.untilMillis() : Math.min(row.untilMillis(), neededWithoutThisBng),
                 List.copyOf(bngs.values()));
         phases.advance();
     }

@@ -152,19 +152,22 @@ public final class LostWrites {
     /** True if nothing has verified the lease since the last loss, even if the pool has returned to its usual order. */
     boolean isUnusedSinceLoss(AllocationRow lease) {
         return !isAfterLoss(lease.incarnation(), lease.seq())
-                || isMarked(lease.usage())
+                || isKeptUnverified(lease.usage())
                 || lastUseMillis(lease) < endedMillis();
     }
 
     /** Returns the sessions of a lease after a report. A buffered report from the lost period verifies nothing. */
     public LeaseUsage afterReport(LeaseUsage usage, boolean verifies) {
-        return !isAvoiding() || verifies != isMarked(usage)
+        return !isAvoiding() || verifies != isKeptUnverified(usage)
                 ? usage
                 : verifies ? usage.verified() : usage.markedUnverified(endedMillis());
     }
 
-    /** True if the lease has taken a report that verifies nothing, so it may list a session that has another address. */
-    public boolean isMarked(LeaseUsage usage) {
+    /**
+     * True if the lease has taken a report or another change that verifies nothing, so it may list a session that has another address.
+     * The lease stores this as a flag, which is not a listing's mark.
+     */
+    public boolean isKeptUnverified(LeaseUsage usage) {
         return usage.isMarkedUnverified(endedMillis());
     }
 

@@ -207,7 +207,9 @@ public record SessionTables(BatchTransaction transaction, RowOverlay rows, IdleO
     /**
      * Notes a listing that has no address of the pool, although a session of the BNG there seems to be on time. That session may have
      * lost its Stop, so only a report since the previous listing speaks against this one. Three such listings in a row show that the
-     * BNG's command does not list this kind of address. The pool then stops waiting for tables that will never come.
+     * BNG's command does not list this kind of address. The pool then stops waiting for tables that will never come, until a later
+     * listing states a period for the pool, which opts the BNG in again. Without such a report, the listing counts as a table, unless
+     * one has been skipped since the last table.
      *
      * @param hasReportedSince tests whether a session of the BNG in the pool has reported after a time
      */

@@ -36,7 +36,10 @@ record MissingAddress(AddressAtBng at) {
                         session -> at.entries.contains(session) || session.isMark());
     }
 
-    /** Returns ON_TIME or OVERDUE if the listing proves that the use has ended, and otherwise the reason against that. */
+    /**
+     * Returns REPORTED_SINCE or RECENT if the use may go on although the listing lacks it. ON_TIME and OVERDUE both let {@link #end} end
+     * the use, and say only whether one of the BNG's sessions still seemed to report on time.
+     */
     Verdict judge() {
         AllocationRow lease = Objects.requireNonNull(at.lease);
         if (at.unit.isAllocated() && any(at.entries, this::contradictsListing)) {
@@ -88,7 +91,8 @@ record MissingAddress(AddressAtBng at) {
             ends.endSessions(at.entries);
         } else if (hasInferredEndAtBng()
                 || Objects.requireNonNull(at.unit.suspicion()).cause().isProbable()) {
-            ends.limitSuspicion();
+            ends.limitSuspicion(); // the end was inferred at this BNG, or was probable already, as after an earlier
+            // listing
         }
         return Verdict.ENDED;
     }

@@ -27,14 +27,16 @@ record ProbableEnds(AddressAtBng at, CommandDeduplicator deduplicator) {
 
     /**
      * Removes these entries, and ends the lease if they included the holder's last session. The suspect address remembers the sessions,
-     * so that a report can resume the lease, and keeps the marks of other BNGs.
+     * so that a report can resume the lease, and keeps the marks of other BNGs. A mark is no session of the holder, so removing one
+     * does not end the lease, and one that remains does not keep it.
      */
     void endSessions(List<AccountingSession> ended) {
         AllocationRow row = at.unit.row();
         boolean endsHoldersUse = at.hasImportedSession(row)
                 || any(ended, session -> session.state() != AccountingSession.State.FOREIGN && !session.isMark());
         new ListingMarks(at.transaction).remove(at.unit, ended::contains);
-        if (endsHoldersUse && mayEnd(row) && at.unit.row().usage().latestUser() == null) {
+        boolean holderHasSession = at.unit.row().usage().latestUser() != null;
+        if (endsHoldersUse && mayEnd(row) && !holderHasSession) {
             deduplicator.rememberEnd(at.unit, at.transaction.clockMillis());
             boolean hasStrictHold = ReleasePolicy.isKept(at.pool.terms(), row)
                     && !at.pool.lostWrites().isUnverified(row);
@@ -44,7 +46,11 @@ record ProbableEnds(AddressAtBng at, CommandDeduplicator deduplicator) {
         }
     }
 
-    /** Lets an address that is already suspect stay so for one lease time from now. */
+    /**
+     * Lets an address that is already suspect stay so for one lease time from now. Unless a Stop without proof made it suspect, its cause
+     * becomes UNLISTED, and {@code afterTable} cuts the time for which it is withheld from other user names to 1.5 report intervals at
+     * most. A strict hold, which promises the address to its last holder for the hold time, stays.
+     */
     void limitSuspicion() {
         long elapsed = Math.max(
                 0,

@@ -46,11 +46,11 @@ record ReplacedSessions(AddressAtBng at) {
                 && later.loginAtMillis() < at.begunMillis();
     }
 
-    /** Applies END_REPLACED. */
+    /** Applies END_REPLACED. Returns RECENT, and changes nothing, if no session is replaced now, as after a duplicate of this step. */
     Verdict end(ProbableEnds ends) {
         List<AccountingSession> replaced = find();
         if (replaced.isEmpty()) {
-            return Verdict.RECENT; // the lease has changed since the comparison
+            return Verdict.RECENT;
         }
         if (any(replaced, session -> !AddressAtBng.isOverdue(session, at.begunMillis()))) {
             doubtForOneLeaseTime(); // only the redial speaks against that session, so it may still report
