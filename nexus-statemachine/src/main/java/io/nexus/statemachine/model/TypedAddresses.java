@@ -1,6 +1,7 @@
 package io.nexus.statemachine.model;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +55,10 @@ public final class TypedAddresses {
             return Parsed.bad("%s has %d values; give each one as a separate entry", Quoted.of(text), values.size());
         }
         Prefix host = hostOfSubnet(plain);
-        return host == null ? range : Parsed.bad("%s For that one address, write %s", range.problem(), host.address());
+        return host == null
+                ? range
+                : Parsed.bad(
+                        "%s For that one address, write %s", Objects.requireNonNull(range.problem()), host.address());
     }
 
     /** Returns whether the text lists several ranges or subnets, as other servers allow for one pool. */
