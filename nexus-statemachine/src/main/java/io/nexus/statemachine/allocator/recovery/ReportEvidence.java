@@ -158,8 +158,8 @@ public final class ReportEvidence {
     }
 
     /**
-     * Adds an outage of the cluster to the earliest end, because no session could report in it. Once a minute, replaces the intervals that
-     * have proved too long. An outage does not move a {@link Newcomer}'s own time.
+     * Adds an outage of the cluster to the earliest end, and from feature level 6 to the time of each {@link Newcomer}, because no session
+     * could report in it. Once a minute, replaces the intervals that have proved too long.
      */
     void onTimePassed(long previousMillis) {
         if (!phases.pool().lostWrites().isLearning()) {
@@ -167,10 +167,16 @@ public final class ReportEvidence {
         }
         LearningRow row = phases.row();
         long now = phases.now();
-        boolean wasInterrupted = phases.periods().outageEndedMillis() == now
-                && row.untilMillis() > Math.max(previousMillis, row.operatorWaitEndMillis());
+        boolean endsOutage = phases.periods().outageEndedMillis() == now;
+        boolean wasInterrupted =
+                endsOutage && row.untilMillis() > Math.max(previousMillis, row.operatorWaitEndMillis());
         long until = row.untilMillis() + (wasInterrupted ? now - previousMillis : 0);
         List<BngWait> bngs = new ArrayList<>(row.bngs());
+        if (endsOutage && phases.transaction().rules().vouchesAfterLostWrites()) {
+            bngs.replaceAll(each -> each instanceof Newcomer newcomer && newcomer.untilMillis() > previousMillis
+                    ? new Newcomer(newcomer.bng(), newcomer.untilMillis() + now - previousMillis)
+                    : each);
+        }
         if (previousMillis / MINUTE_MILLIS != now / MINUTE_MILLIS) {
             bngs.replaceAll(this::remeasured);
         }

@@ -9,6 +9,7 @@ import io.nexus.api.v1.ListingResponse;
 import io.nexus.server.local.LocalCluster;
 import io.nexus.server.service.sync.ListingService;
 import io.nexus.statemachine.command.LearningCommand;
+import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.PoolEntry;
 import java.time.Instant;
@@ -484,15 +485,38 @@ class RadiusListingTest extends RadiusSessionTestBase {
         RadiusLine cid = atSecondBng(line("cid", 3));
         assertThat(cid.access().text("reason")).isEqualTo("SEGMENT_RECOVERING");
         new Listing("bng-1").apply("STOP_AWAITING");
-        pass(2, 1_200, ann);
+        pass(40, 60, ann);
         assertThat(cid.access().text("reason")).isEqualTo("SEGMENT_RECOVERING");
 
         if (isListed) {
             new Listing("bng-2").apply("STOP_AWAITING");
         } else {
-            pass(1, 1_200, ann);
+            pass(20, 60, ann);
         }
         assertThat(cid.access().status()).isEqualTo(200);
+    }
+
+    /** No session of the unknown BNG can report during the outage, so that time proves nothing about them. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void outage_prolongsTheWaitForAnUnknownBng(boolean isListedFirst) {
+        http.cluster.router.expiryLimits(ExpiryLimits.DEFAULT.at(FeatureLevel.HIGHEST, false));
+        RadiusLine ann = line("ann", 1).up();
+        loseWrites();
+        RadiusLine cid = atSecondBng(line("cid", 3));
+        assertThat(cid.access().text("reason")).isEqualTo("SEGMENT_RECOVERING");
+        if (isListedFirst) {
+            new Listing("bng-1").apply("STOP_AWAITING");
+        }
+        http.cluster.passSeconds(3_600);
+        ann.report(UPDATE);
+        new Listing("bng-1").apply("STOP_AWAITING");
+
+        assertThat(fill()).isEmpty();
+        pass(49, 60, ann);
+        assertThat(fill()).isEmpty();
+        pass(2, 60, ann);
+        assertThat(fill()).hasSize(4);
     }
 
     @Test
