@@ -44,8 +44,8 @@ public class SyncMutationTest {
                 HarmSearch.with(Variation.WRONG_TABLE)),
         ONE_TABLE_ENDS_LEARNING(
                 "sync/TableSchedule.java",
-                "endedMillis()) == 2",
-                "endedMillis()) >= 1",
+                "tablesCountAfterMillis()) == 2",
+                "tablesCountAfterMillis()) >= 1",
                 HarmSearch.afterLoss(Variation.WRONG_TABLE)),
         NO_RIVALS(
                 "sync/Namesakes.java",

@@ -99,7 +99,7 @@ public final class LeaderPlanner {
             ledPools.merge(leaders[row], (long) pools.get(row), Long::sum);
             ledSegments.merge(leaders[row], 1L, Long::sum);
         }
-        return sumOfSquares(ledPools) * (leaders.length * leaders.length + 1L) + sumOfSquares(ledSegments);
+        return sumOfSquares(ledPools) * ((long) leaders.length * leaders.length + 1) + sumOfSquares(ledSegments);
     }
 
     private static long sumOfSquares(Map<String, Long> shares) {

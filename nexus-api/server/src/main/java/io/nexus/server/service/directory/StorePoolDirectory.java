@@ -152,8 +152,9 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     /** Copies of the catalogue, which are made on first use and serve until its next change, because most calls need one. */
     private final class PoolLists {
         final Supplier<List<PoolEntry>> all = Suppliers.memoize(() -> List.copyOf(sortedById.values()));
-        final Supplier<Map<String, List<PoolEntry>>> bySpace = Suppliers.memoize(() -> all.get().stream()
-                .collect(Collectors.groupingBy(pool -> pool.spec().space(), Collectors.toUnmodifiableList())));
+        final Supplier<Map<String, List<PoolEntry>>> bySpace =
+                Suppliers.memoize(() -> Objects.requireNonNull(all.get()).stream()
+                        .collect(Collectors.groupingBy(pool -> pool.spec().space(), Collectors.toUnmodifiableList())));
     }
 
     private record OpenedPool(PoolEntry pool, boolean sealed, long size) {}
@@ -212,12 +213,12 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
 
     @Override
     public List<PoolEntry> all() {
-        return lists.all.get();
+        return Objects.requireNonNull(lists.all.get());
     }
 
     @Override
     public List<PoolEntry> inSpace(String space) {
-        return lists.bySpace.get().getOrDefault(space, List.of());
+        return Objects.requireNonNull(lists.bySpace.get()).getOrDefault(space, List.of());
     }
 
     @Override

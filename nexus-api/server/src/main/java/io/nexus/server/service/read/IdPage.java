@@ -39,7 +39,7 @@ public record IdPage(int size, String after) {
         return pageSize == 0 ? Integer.MAX_VALUE : (int) pageSize;
     }
 
-    /** @param next the token of the next page; empty on the last page */
+    /** The entries of a page. {@code next} is the token of the next page, and is empty on the last one. */
     public record Selected<T>(List<T> entries, String next) {}
 
     public <T> Selected<T> select(List<T> sorted, Function<T, String> id) {

@@ -95,12 +95,11 @@ final class ListPagesTest {
     private static final class OneBngOnEachPage extends BngServiceGrpc.BngServiceImplBase {
         @Override
         public void listBngs(ListBngsRequest request, StreamObserver<ListBngsResponse> observer) {
-            int state = request.getPageToken().isEmpty()
-                    ? State.values().length - 1
-                    : Integer.parseInt(request.getPageToken());
+            List<State> states = List.of(State.values());
+            int state = request.getPageToken().isEmpty() ? states.size() - 1 : Integer.parseInt(request.getPageToken());
             ListBngsResponse.Builder page =
                     ListBngsResponse.newBuilder().setNextPageToken(state == 0 ? "" : Integer.toString(state - 1));
-            page.addBngsBuilder().setState(State.values()[state].name());
+            page.addBngsBuilder().setState(states.get(state).name());
             observer.onNext(page.build());
             observer.onCompleted();
         }
