@@ -259,7 +259,9 @@ final class Answers {
             }
         } else if (recorded.isArray() && current.isArray() && recorded.size() == current.size()) {
             // A lookup orders allocations by their time. Where that time varies, so does the order.
-            boolean unordered = recorded.path(0).path("allocated_at").asText().equals(ANY);
+            // The addresses of a subscriber are explained in no stated order, which follows the segments of their
+            // pools.
+            boolean unordered = recorded.path(0).path("allocated_at").asText().equals(ANY) || path.endsWith(".units");
             List<JsonNode> expected = elements(recorded, unordered);
             List<JsonNode> actual = elements(current, unordered);
             for (int i = 0; i < expected.size(); i++) {

@@ -86,7 +86,10 @@ class ReleasedDataTest {
     void export_isImported(Fixtures release) throws Exception {
         try (EmbeddedNode node = EmbeddedNode.single(work.resolve("data"))) {
             node.caller().requireCommand("nexus import --apply", release.export());
-            assertSameAnswers(node, release.answers("export"));
+            // An import creates new pools, and from level 6 on a new pool's segment depends on the pools that exist.
+            assertThat(Answers.differences(node.caller(), release.answers("export")))
+                    .allMatch(difference -> difference.contains("].segment was "));
+            node.caller().require("nexus verify");
         }
     }
 
