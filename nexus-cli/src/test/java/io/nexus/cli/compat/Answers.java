@@ -259,8 +259,7 @@ final class Answers {
             }
         } else if (recorded.isArray() && current.isArray() && recorded.size() == current.size()) {
             // A lookup orders allocations by their time. Where that time varies, so does the order.
-            // The addresses of a subscriber are explained in no stated order, which follows the segments of their
-            // pools.
+            // Up to version 0.5.0, a subscriber's addresses were explained in the order of their segments.
             boolean unordered = recorded.path(0).path("allocated_at").asText().equals(ANY) || path.endsWith(".units");
             List<JsonNode> expected = elements(recorded, unordered);
             List<JsonNode> actual = elements(current, unordered);

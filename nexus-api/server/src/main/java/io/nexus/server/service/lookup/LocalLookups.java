@@ -23,6 +23,7 @@ import io.nexus.server.service.read.ReadCoordinator;
 import io.nexus.server.service.read.ReadSources;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -42,6 +43,10 @@ import org.jspecify.annotations.Nullable;
 public final class LocalLookups implements Lookups {
     /** The catalogue alone determines that an address belongs to no pool. */
     private static final Set<Integer> CATALOGUE = Set.of(META_SEGMENT);
+
+    /** The order of the segments would depend on the pools of other tenants. */
+    private static final Comparator<UnitView> EXPLAINED_ORDER =
+            Comparator.comparing((UnitView view) -> view.prefix().family()).thenComparing(UnitView::poolId);
 
     private final ReadSources sources;
     private final Executor executor;
@@ -201,6 +206,7 @@ public final class LocalLookups implements Lookups {
                 .thenApply(found -> new Explanation(
                         found.value().stream()
                                 .map(view -> withClaimRule(view, context))
+                                .sorted(EXPLAINED_ORDER)
                                 .toList(),
                         found.positions()));
     }
