@@ -60,9 +60,9 @@ class WarningDetailsIntegrationTest {
             awaitWarning(client, tuple("RADIUS_CLIENTS", self));
             assertThat(client.status().join().getWarningsList())
                     .anyMatch(text -> text.contains("bngs names the pool homes, which does not exist")
-                            && text.contains("`nexus restore`"))
+                            && text.contains("`nexus restore BACKUP`"))
                     .anyMatch(text -> text.contains("bngs names the credential bng, which is missing")
-                            && text.contains("`nexus restore`"));
+                            && text.contains("`nexus restore BACKUP`"));
             assertOnlyTheSecretOfNodeDiffers(nodes.grpcAddress(0), nodeId(client, "node-2"));
 
             nodes.stop(2);
