@@ -250,7 +250,12 @@ public final class AccessInterceptor implements ServerInterceptor {
 
         @Override
         public boolean isForwarded() {
-            return FORWARDING_KEYS.stream().anyMatch(headers::containsKey);
+            for (Metadata.Key<String> key : FORWARDING_KEYS) { // every call asks, so a stream would cost too much
+                if (headers.containsKey(key)) {
+                    return true;
+                }
+            }
+            return false;
         }
     }
 }
