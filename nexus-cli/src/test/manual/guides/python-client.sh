@@ -65,4 +65,4 @@ nexus restore backup
 eventually nexus lookup jane
 kill "$restarted"
 follow stop
-nexus explain 203.0.113.3 | grep -i declined
+nexus explain 203.0.113.3 | grep 'withheld.*joe found it in use'

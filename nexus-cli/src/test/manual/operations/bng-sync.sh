@@ -12,7 +12,6 @@ dial cid@acme.example S3 3
 list_sessions ann@acme.example 100.64.0.2 bob@acme.example 100.64.0.3 eve@acme.example 100.64.0.6
 follow compare repair cut-short file
 
-# The free address and that of cid go out, but not that of eve.
+# The free address goes out. That of eve is in use, and that of cid is withheld because only one table has lacked it.
 dial fay@acme.example S4 4
-dial gus@acme.example S5 5
-dial_refused hal@acme.example S6 6
+dial_refused gus@acme.example S5 5
