@@ -8,6 +8,7 @@ import io.nexus.api.v1.AllocateResponse;
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
+import io.nexus.api.v1.UpdatePoolRequest;
 import io.nexus.cli.common.Plurals;
 import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.NodeProcess;
@@ -72,6 +73,7 @@ public final class DemoTour {
             printer.heading("Shut down " + DemoBng.ID + ", which runs only as long as this command");
             printer.line("it released %d leases, because a silent BNG with leases raises an alert", bng.releaseAll());
         }
+        lengthenLeaseTime();
         addIsp();
         new HealthCheck(nodes.all().servers(), ledger, printer).run(isp.hasFaults());
         printer.verdict(ledger.violations());
@@ -289,6 +291,17 @@ public final class DemoTour {
                 "it uploaded its session table with SyncGateway, and Nexus agreed on %d sessions",
                 bng.uploadTable().getAgreed());
         printer.line("it never renews a lease, although the pool's lease time is only %d s", BNG_LEASE_SECONDS);
+    }
+
+    private void lengthenLeaseTime() {
+        try (NexusClient client = client(cluster.servers())) {
+            client.updatePool(UpdatePoolRequest.newBuilder()
+                            .setSpec(PoolSpec.newBuilder().setId(DemoBng.POOL).setDefaultTtlSeconds(3_600))
+                            .addFields("default_ttl_seconds")
+                            .build())
+                    .join();
+        }
+        printer.line("its pool now has a lease time of 1 h, because one of seconds raises an alert too");
     }
 
     private void verify() throws InterruptedException {
