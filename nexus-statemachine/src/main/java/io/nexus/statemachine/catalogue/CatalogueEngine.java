@@ -66,7 +66,8 @@ public final class CatalogueEngine implements Engine {
     private final PoolPages reportedPools = new PoolPages();
     private final PoolReferences references = new PoolReferences(pools, () -> this.clusterState.featureLevel());
     private final CredentialRegistry credentials = new CredentialRegistry();
-    private final PoolUpdater updater = new PoolUpdater(pools, references);
+    private final DefaultGateways gateways = new DefaultGateways(pools, () -> this.clusterState.featureLevel());
+    private final PoolUpdater updater = new PoolUpdater(pools, references, gateways);
     private final CatalogueRestoreHandler restorer = new CatalogueRestoreHandler(
             pools, references, recovery, this::checkNewPool, instances, this::placeSingleReplica);
     private @Nullable Rows rows;
@@ -292,6 +293,9 @@ public final class CatalogueEngine implements Engine {
         }
         Outcome refusal =
                 references.isGroup(spec.id()) ? PoolGroupRegistry.idTaken(spec.id(), "group") : checkNewPool(spec);
+        if (refusal == null) {
+            refusal = gateways.check(null, spec);
+        }
         if (refusal != null) {
             return refusal;
         }

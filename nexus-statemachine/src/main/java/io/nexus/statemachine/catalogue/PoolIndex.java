@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Indexes the catalogue's pools by id, by instance and, within each space, by address. The hash maps are never
- * iterated, because their order is not deterministic.
+ * Indexes the catalogue's pools by id, by instance and, within each space, by address and by default gateway. The hash maps are
+ * never iterated, because their order is not deterministic.
  */
 final class PoolIndex {
     private final Map<String, PoolEntry> byId = new HashMap<>();
@@ -22,7 +22,11 @@ final class PoolIndex {
     private final Map<String, NavigableMap<Prefix, PoolEntry>> bySpace = new HashMap<>();
     private final Map<Integer, Integer> countBySegment = new HashMap<>();
 
+    /** For each space, the default gateways that lie outside their pools, with the number of pools that have each. */
+    private final Map<String, NavigableMap<Prefix, Integer>> outsideGateways = new HashMap<>();
+
     void clear() {
+        outsideGateways.clear();
         byId.clear();
         byInstance.clear();
         bySpace.clear();
@@ -67,6 +71,27 @@ final class PoolIndex {
                 .filter(pool -> pool.spec().addresses().overlaps(range));
     }
 
+    @Nullable
+    PoolEntry containing(String space, Prefix address) {
+        return overlapping(space, AddressRange.of(address));
+    }
+
+    /** Returns the addresses of the range that are the default gateway of a pool which does not contain them, ascending. */
+    Stream<Prefix> outsideGatewaysIn(String space, AddressRange range) {
+        NavigableMap<Prefix, Integer> gateways = outsideGateways.get(space);
+        return gateways == null ? Stream.empty() : gateways.subMap(range.first(), true, range.last(), true).keySet().stream();
+    }
+
+    private void countOutsideGateway(PoolSpec spec, int change) {
+        Prefix gateway = spec.outsideGateway();
+        if (gateway != null) {
+            NavigableMap<Prefix, Integer> gateways = outsideGateways.computeIfAbsent(spec.space(), space -> new TreeMap<>());
+            gateways.merge(gateway, change, Integer::sum);
+            gateways.remove(gateway, 0);
+            outsideGateways.remove(spec.space(), Map.of());
+        }
+    }
+
     void add(PoolEntry entry) {
         PoolSpec spec = entry.spec();
         Invariant.check(
@@ -81,6 +106,7 @@ final class PoolIndex {
         bySpace.computeIfAbsent(spec.space(), space -> new TreeMap<>())
                 .put(spec.addresses().first(), entry);
         countBySegment.merge(entry.segment(), 1, Integer::sum);
+        countOutsideGateway(spec, 1);
     }
 
     void remove(PoolEntry entry) {
@@ -88,6 +114,7 @@ final class PoolIndex {
         byId.remove(spec.id());
         byInstance.remove(entry.instance());
         countBySegment.merge(entry.segment(), -1, Integer::sum);
+        countOutsideGateway(spec, -1);
         NavigableMap<Prefix, PoolEntry> pools = bySpace.get(spec.space());
         PoolEntry removed = pools == null ? null : pools.remove(spec.addresses().first());
         Invariant.check(pools != null && entry.equals(removed), "pool %s is missing from the address index", spec.id());

@@ -23,10 +23,12 @@ import org.jspecify.annotations.Nullable;
 final class PoolUpdater {
     private final PoolIndex pools;
     private final PoolReferences references;
+    private final DefaultGateways gateways;
 
-    PoolUpdater(PoolIndex pools, PoolReferences references) {
+    PoolUpdater(PoolIndex pools, PoolReferences references, DefaultGateways gateways) {
         this.pools = pools;
         this.references = references;
+        this.gateways = gateways;
     }
 
     Outcome update(UpdatePool command, PendingRows pending) {
@@ -45,7 +47,7 @@ final class PoolUpdater {
         if (problem == null && requested.radiusAttribute() != entry.spec().radiusAttribute()) {
             problem = references.groupConflict(requested);
         }
-        return problem == null ? revise(entry, entry.changed(requested), pending) : problem;
+        return problem == null ? revise(entry, entry.changed(requested), true, pending) : problem;
     }
 
     /** Completes a shrink after the segment has reported that the part being given up is unused. */
@@ -57,7 +59,7 @@ final class PoolUpdater {
         if (entry.revision() != command.revision() || entry.spec().extent().shrinksTo() == null) {
             return concurrentChange(entry);
         }
-        return revise(entry, entry.changed(entry.spec().shrunk()), pending);
+        return revise(entry, entry.changed(entry.spec().shrunk()), false, pending);
     }
 
     /**
@@ -124,14 +126,18 @@ final class PoolUpdater {
         boolean hasShrunk = reported.spec().extent().shrinksTo() == null
                 && !reported.spec().everOwned().equals(reported.spec().addresses());
         PoolEntry next = hasShrunk ? reported.changed(reported.spec()) : reported;
-        return next.revision() > stored.revision() && revise(stored, next, pending) instanceof Accepted;
+        return next.revision() > stored.revision() && revise(stored, next, false, pending) instanceof Accepted;
     }
 
-    private Outcome revise(PoolEntry entry, PoolEntry next, PendingRows pending) {
+    /** @param isRequested false for a revision that the pool's segment has applied already, which a default gateway must not hold up */
+    private Outcome revise(PoolEntry entry, PoolEntry next, boolean isRequested, PendingRows pending) {
         PoolSpec requested = next.spec();
         pools.remove(entry);
         Outcome overlap = checkOverlap(requested);
         Outcome refusal = overlap == null ? CatalogueEngine.checkAddressPlan(requested) : overlap;
+        if (refusal == null && isRequested) {
+            refusal = gateways.check(entry.spec(), requested);
+        }
         pools.add(refusal == null ? next : entry);
         if (refusal != null) {
             return refusal;

@@ -248,6 +248,11 @@ public final class AddressPlan {
         return new AddressPlan(spec).unitContaining(prefix);
     }
 
+    /** Returns whether any request can get the address from the pool. */
+    public static boolean mayAllocate(PoolSpec spec, Prefix address) {
+        return unitContaining(spec, address).stream().anyMatch(unit -> !of(spec).isWithheld(unit));
+    }
+
     /** Returns the prefix of a unit from 0 to {@code unitCount() - 1}. */
     public Prefix prefix(long unit) {
         if (unit < 0 || unit >= unitCount) {

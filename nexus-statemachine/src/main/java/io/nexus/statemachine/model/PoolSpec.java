@@ -97,6 +97,11 @@ public record PoolSpec(
         return new Prefix(base.family(), base.hi(), base.lo() + (part.hasNetworkAddress() ? 1 : 0), base.length());
     }
 
+    /** Returns the default gateway if it lies outside the pool's addresses, where another pool may own it. */
+    public @Nullable Prefix outsideGateway() {
+        return gateway == null || contains(gateway) ? null : gateway;
+    }
+
     /** Returns this pool with the address added to its exclusions. */
     public PoolSpec excluding(Prefix address) {
         List<AddressRange> extended = new ArrayList<>(exclusions);

@@ -54,6 +54,19 @@ final class CatalogueRejections {
         rebuiltCatalogue();
     }
 
+    /** Needs a cluster of its own, because the level changes other rejections. */
+    void exposeGateways() {
+        PoolSpec south = PoolSpecs.withGateway(pool("south", "10.0.4.1-10.0.4.9"), "10.0.3.1");
+        PoolEntry north = create(pool("north", "10.0.3.1-10.0.3.9"));
+        create(south);
+        script.accept(new Command.RaiseFeatureLevel(HighestLevels.CLUSTER, List.of("n1", "n2", "n3")));
+        reject(PoolSpecs.withGateway(pool("east", "10.0.5.1-10.0.5.9"), "10.0.3.2"));
+        create(PoolSpecs.withGateway(pool("east", "10.0.5.1-10.0.5.9"), "10.0.3.20"));
+        reject(pool("west", "10.0.3.20-10.0.3.29"));
+        rejectUpdate(north, pool("north", "10.0.3.1-10.0.3.20"));
+        script.accept(new Command.UpdatePool(north.instance(), north.revision(), pool("north", "10.0.3.1-10.0.3.19")));
+    }
+
     private void newPools() {
         script.reject(new Command.SealPool(1));
         script.reject(new RestoreCommand.RestoreRows(1, 1, 0, 0, List.of(), Restoration.Stage.COMPLETE));

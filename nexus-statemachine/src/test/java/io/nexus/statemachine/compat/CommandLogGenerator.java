@@ -94,6 +94,7 @@ public final class CommandLogGenerator {
                 blockLog(),
                 metaScript("membership-rejections", script -> new MembershipRejections(script).run()),
                 metaScript("catalogue-rejections", script -> new CatalogueRejections(script).run()),
+                metaScript("exposed-gateways", script -> new CatalogueRejections(script).exposeGateways()),
                 metaScript("credential-rejections", script -> new CredentialRejections(script).run()),
                 metaScript("grants", script -> new GrantScript(script).run()),
                 segmentScript("claim-rejections", script -> new ClaimRejections(script).run()),

@@ -53,6 +53,15 @@ public final class PoolSpecs {
                 new PoolOptions(attribute, spec.options().allAddresses(), spec.range(), 0, null, List.of()));
     }
 
+    /** Returns a range pool with a default gateway, which may lie outside the range. */
+    public static PoolSpec withGateway(PoolSpec spec, String gateway) {
+        return new PoolSpecBuilder(
+                        spec.id(), spec.space(), spec.cidr(), spec.unitLength(), prefix(gateway), spec.exclusions(), spec.dns(),
+                        spec.defaultTtlSeconds(), spec.metadata())
+                .build()
+                .withRange(spec.range());
+    }
+
     public static PoolSpec withBlocks(PoolSpec spec, int blockLength) {
         return spec.withOptions(spec.options().withBlockLength(blockLength));
     }

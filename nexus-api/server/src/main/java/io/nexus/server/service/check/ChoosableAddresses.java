@@ -2,7 +2,6 @@ package io.nexus.server.service.check;
 
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.PoolSpec;
-import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.UnitRange;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,12 +10,6 @@ import java.util.List;
 final class ChoosableAddresses {
 
     private ChoosableAddresses() {}
-
-    /** Returns whether any request can get the address. */
-    static boolean mayAllocate(PoolSpec pool, Prefix address) {
-        AddressPlan plan = AddressPlan.of(pool);
-        return plan.unitContaining(address).stream().anyMatch(unit -> !plan.isWithheld(unit));
-    }
 
     /** Returns whether a login that names no address can get one. In a shared range, the other allocator serves such a login. */
     static boolean exist(PoolSpec pool) {

@@ -1,5 +1,8 @@
 package io.nexus.server.service.check;
 
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.cluster.common.Remedy;
 import io.nexus.server.service.check.ConfigurationProblem.Kind;
 import io.nexus.statemachine.model.AddressRange;
@@ -20,17 +23,27 @@ public final class PoolChecks {
         return Stream.concat(exposedGateway(pool, configuration), shortLease(pool));
     }
 
-    /** A pool withholds its own default gateway, but that of a range may lie in another pool, which knows nothing of it. */
+    /**
+     * Returns the other pool that can allocate this pool's default gateway, or null. A pool withholds its own default gateway,
+     * but that of a range may lie in another pool, which knows nothing of it.
+     */
+    public static @Nullable PoolSpec poolExposingGatewayOf(PoolSpec pool, PoolConfiguration configuration) {
+        Prefix gateway = pool.outsideGateway();
+        PoolSpec other = gateway == null ? null : configuration.containing(pool.space(), gateway);
+        return gateway == null
+                        || other == null
+                        || other.addresses().overlaps(pool.addresses()) // the catalogue rejects such a pool
+                        || !AddressPlan.mayAllocate(other, gateway)
+                ? null
+                : other;
+    }
+
     private static Stream<ConfigurationProblem> exposedGateway(PoolSpec pool, PoolConfiguration configuration) {
-        Prefix gateway = pool.gateway();
-        PoolSpec other =
-                gateway == null || pool.contains(gateway) ? null : configuration.containing(pool.space(), gateway);
-        if (gateway == null
-                || other == null
-                || other.addresses().overlaps(pool.addresses()) // the catalogue rejects such a pool
-                || !ChoosableAddresses.mayAllocate(other, gateway)) {
+        PoolSpec other = poolExposingGatewayOf(pool, configuration);
+        if (other == null) {
             return Stream.empty();
         }
+        Prefix gateway = Objects.requireNonNull(pool.gateway());
         String exclusions = Stream.concat(
                         other.exclusions().stream().map(AddressRange::toString), Stream.of(gateway.address()))
                 .collect(Collectors.joining(","));

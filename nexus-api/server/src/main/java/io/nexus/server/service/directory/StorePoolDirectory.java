@@ -105,7 +105,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     private final Map<Integer, PoolEntry> indexed = new ConcurrentHashMap<>();
     private final PoolAddressIndex addressIndex =
             new PoolAddressIndex(pool -> pool.addresses().first());
-    private final PoolAddressIndex outsideGateways = new PoolAddressIndex(StorePoolDirectory::outsideGateway);
+    private final PoolAddressIndex outsideGateways = new PoolAddressIndex(PoolSpec::outsideGateway);
     private final PoolAddressIndex everOwned =
             new PoolAddressIndex(pool -> pool.everOwned().coveringPrefix());
     private final CatalogueDirectory catalogueDirectory = new CatalogueDirectory();
@@ -242,11 +242,6 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     /** Returns the number of the catalogue's pools in each segment. */
     public Map<Integer, Integer> countsBySegment() {
         return Map.copyOf(countsBySegment);
-    }
-
-    private static @Nullable Prefix outsideGateway(PoolSpec pool) {
-        Prefix gateway = pool.gateway();
-        return gateway == null || pool.contains(gateway) ? null : gateway;
     }
 
     private void count(@Nullable PoolEntry pool, int change) {

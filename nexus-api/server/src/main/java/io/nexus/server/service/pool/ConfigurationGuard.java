@@ -8,7 +8,7 @@ import io.nexus.statemachine.model.Reason;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** Refuses a write to the catalogue that would stop logins or expose a default gateway, unless it is forced. Stateless; never blocks. */
+/** Refuses a write to the catalogue that would expose a default gateway, or stop logins without force. Stateless; never blocks. */
 final class ConfigurationGuard {
 
     private ConfigurationGuard() {}
@@ -16,7 +16,9 @@ final class ConfigurationGuard {
     /** Throws UNSAFE_CHANGE, or returns a warning for each problem that the written object will have. */
     static List<String> check(CallContext context, UnaryOperator<ConfigurationChange> write) {
         ConfigurationChange change = write.apply(new ConfigurationChange(context.configuration()));
-        List<ConfigurationProblem> harms = context.isForced() ? List.of() : change.harms();
+        List<ConfigurationProblem> harms = change.harms().stream()
+                .filter(harm -> !(context.isForced() && harm.kind() == ConfigurationProblem.Kind.LOGINS_STOPPED))
+                .toList();
         if (!harms.isEmpty()) {
             throw Problem.of(Reason.UNSAFE_CHANGE, "%s", refusal(harms.get(0), context))
                     .exception();

@@ -36,7 +36,8 @@ final class DefaultGatewayCheck {
             Reason.POOL_CHANGED,
             Reason.POOL_OVERLAPS,
             Reason.POOL_IN_USE,
-            Reason.POOL_SEALED);
+            Reason.POOL_SEALED,
+            Reason.UNSAFE_CHANGE);
 
     private final Lookups lookups;
     private final PoolCommands commands;
@@ -98,12 +99,13 @@ final class DefaultGatewayCheck {
      * excluded it.
      */
     CompletableFuture<Void> requireFreeInOtherPool(PoolSpec pool, CallContext context) {
-        Prefix gateway = pool.gateway();
-        return gateway == null
-                        || pool.contains(gateway)
-                        || context.directory().containing(pool.space(), gateway) == null
-                ? CompletableFuture.completedFuture(null)
-                : requireFree(gateway, pool, context);
+        Prefix gateway = pool.outsideGateway();
+        PoolEntry other = gateway == null ? null : context.directory().containing(pool.space(), gateway);
+        if (gateway == null || other == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        // The other pool's segment must know the exclusion first, or it could allocate the address after the lookup.
+        return commands.open(other, context).thenCompose(opened -> requireFree(gateway, pool, context));
     }
 
     private CompletableFuture<Void> requireFree(Prefix gateway, PoolSpec pool, CallContext context) {
