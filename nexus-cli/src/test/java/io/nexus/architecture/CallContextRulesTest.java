@@ -1,5 +1,6 @@
 package io.nexus.architecture;
 
+import io.nexus.server.service.pool.ExposedGatewayMonitor;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -40,13 +41,14 @@ class CallContextRulesTest {
             .or(JavaClass.Predicates.assignableTo(PoolDirectory.class))
             .or(JavaClass.Predicates.assignableTo(CommandIds.class));
 
-    /** The last three classes are the node's internal tasks. */
+    /** The classes after AccessControl are the node's internal tasks. */
     private static final DescribedPredicate<JavaClass> CREATE_CONTEXTS = belongToAnyOf(
             CallContextFactory.class,
             CallContext.class,
             AccessControl.class,
             LostWriteAlarm.class,
             ShrinkMonitor.class,
+            ExposedGatewayMonitor.class,
             SessionRecordCloser.class,
             WatchedSessionRecords.class);
 

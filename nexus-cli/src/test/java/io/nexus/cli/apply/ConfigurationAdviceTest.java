@@ -228,7 +228,6 @@ final class ConfigurationAdviceTest {
     }
 
     @Test
-    @FollowsAdvice("PoolChecks: pool update")
     void defaultGatewayInAnotherPool_mustBeExcludedThere() throws Exception {
         String south = "{id: south, range: 10.7.4.1-10.7.4.254, gateway: 10.7.3.1}";
         String north = "{id: north, range: 10.7.3.1-10.7.3.254}";
@@ -241,8 +240,7 @@ final class ConfigurationAdviceTest {
 
         apply(ExitCode.OK, "pools: [" + south + ", " + north.replace("}", ", exclusions: [10.7.3.1]}") + "]");
         assertThat(nexus.run(ExitCode.REFUSED, "pool update north --exclude=")).contains(problem);
-        nexus.ok("pool update north --exclude 10.7.3.9 --force");
-        followAlert("POOL_GATEWAY_EXPOSED", "north", "CRITICAL");
+        assertThat(nexus.run(ExitCode.REFUSED, "pool update north --exclude 10.7.3.9 --force")).contains(problem);
         assertThat(nexus.ok("allocate ann --pool north")).contains("10.7.3.2");
 
         nexus.ok("pool update north --exclude 10.7.3.1-10.7.3.9");

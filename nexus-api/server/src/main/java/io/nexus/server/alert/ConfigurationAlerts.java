@@ -11,7 +11,7 @@ import io.nexus.server.service.check.RouteChecks;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Shows the problems of the configuration, whether a forced change, an earlier release or two concurrent changes have left them. */
+/** Shows the problems of the configuration, whether a forced change, an earlier release or concurrent changes have left them. */
 final class ConfigurationAlerts {
 
     private ConfigurationAlerts() {}

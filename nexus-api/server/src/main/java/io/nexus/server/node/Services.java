@@ -1,5 +1,7 @@
 package io.nexus.server.node;
 
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.server.service.pool.ExposedGatewayMonitor;
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.grpc.Channel;
@@ -136,6 +138,7 @@ final class Services implements AutoCloseable {
     private final BngMonitor bngMonitor;
     private final BindingSweeper bindingSweeper;
     private final ShrinkMonitor shrinkMonitor;
+    private final ExposedGatewayMonitor gatewayMonitor;
     private final LostWriteAlarm lostWrites;
     private final SessionRecordCloser sessionCloser;
     private final WatchedSessionRecords watchedSessions;
@@ -230,6 +233,10 @@ final class Services implements AutoCloseable {
                 this::areSessionRecordsWatched,
                 () -> self.equals(gate.groups().leader(META_SEGMENT)));
         shrinkMonitor = newShrinkMonitor();
+        gatewayMonitor = new ExposedGatewayMonitor(
+                pools,
+                base.contexts(),
+                () -> router.featureLevel() >= FeatureLevel.LEVEL_6 && self.equals(gate.groups().leader(META_SEGMENT)));
         catalogue = new CatalogueServices(
                 new PoolGroupService(catalogueDirectory, freshness, router),
                 new IspService(catalogueDirectory, freshness, router),
@@ -466,6 +473,7 @@ final class Services implements AutoCloseable {
     void start() {
         bindingSweeper.start(base.setup().maxSegments());
         shrinkMonitor.start();
+        gatewayMonitor.start();
         var unused = base.bootstrap().majorityRolledBack().thenAccept(lostWrites::onRolledBackMajority);
         base.changes().forwardTo(sessionCloser);
         sessionCloser.start();
@@ -481,6 +489,7 @@ final class Services implements AutoCloseable {
                 disconnectSender,
                 bindingSweeper,
                 shrinkMonitor,
+                gatewayMonitor,
                 lostWrites,
                 sessionCloser,
                 watchedSessions,
