@@ -39,8 +39,9 @@ export function historySuite({ cluster, allocate, keys, signedIn }) {
       const shown = await tab.results();
       assert.equal(await tab.page.innerText(".verdict"), `${FIRST} had ${IP}`);
       assert.ok(shown.includes(`${during.replace("T", " ").replace("Z", "")} UTC, which is ${tokyo.replace(/\.000$/, "")} +09:00 in Asia/Tokyo`), shown);
-      assert.match(shown, /The holder changed within 5 min.*successor got it/);
-      assert.doesNotMatch(shown, /began or ended within/);
+      const { time_warnings: warnings } = await cluster.api("GET", `history/${IP}?at=${during}`);
+      assert.match(warnings[0], /began or ended within 5 minutes/);
+      assert.ok(shown.includes(warnings[0]), shown);
       assert.equal(await tab.page.locator("#history tbody tr").count(), 2);
       await tab.screenshot("history");
       await tab.assertIntact();

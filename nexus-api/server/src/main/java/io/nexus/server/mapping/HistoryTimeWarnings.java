@@ -23,7 +23,6 @@ public final class HistoryTimeWarnings {
 
     private static final long SKEW_MILLIS = TimeUnit.MINUTES.toMillis(SKEW_MINUTES);
     private static final int NEIGHBOURS_MAX = 4;
-    /** The status page recognizes the warnings by this ending, and shows its own list of changes instead. */
     private static final String ADVICE = ". Check the sender's clock.";
 
     private HistoryTimeWarnings() {}

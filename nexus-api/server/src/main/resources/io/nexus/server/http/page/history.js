@@ -31,8 +31,6 @@ import { bngLink, command, facts, findLink, heading, link, note, operand, poolLi
 
 /** @typedef {{view: string, ip: string, at: string, zone: string, space: string}} Question the parameters of the view */
 
-/** A sender's clock may be this far off. */
-const CLOSE_MILLIS = 5 * 60_000;
 /** The timeline reaches this far to both sides of the time. */
 const AROUND_MILLIS = 7 * 86_400_000;
 const STALE_MILLIS = 1000;
@@ -113,17 +111,15 @@ async function answer(question, context) {
   };
   /** @type {History | null} */
   const around = await get(`api/v1/history/${encodeURIComponent(found.ip)}?${query({ ...range, space })}`).catch(() => null);
-  // closeChanges replaces the node's warning about nearby changes, because it also names the subscribers.
-  const timeWarnings = (found.time_warnings ?? []).filter((text) => !text.endsWith("Check the sender's clock."));
   return [
     verdict(found, instant),
     historyWarnings(found),
     elsewhere,
-    [...timeWarnings, ...closeChanges(found, around, instant)].map((text) => el("p", { class: "warn" }, text)),
+    (found.time_warnings ?? []).map((text) => el("p", { class: "warn" }, text)),
     staleness(found),
     found.tenures.map((tenure) => details(tenure, found.zone)),
     el("p", {}, whohad(found.ip, { at: found.at, space })),
-    around && holders(around, found, question, range),
+    around ? holders(around, found, question, range) : note("The holders before and after this time could not be read."),
   ];
 }
 
@@ -152,31 +148,6 @@ function verdict({ ip, zone, future, tenures, reservations, warnings, known_from
     subscribers.length > 1 && el("p", { class: "warn" }, "The records of several holders cover this time. Check the accounting of the BNGs."),
     reservations.map((each) => note(["The address was reserved for ", each.reserved_for, ". A reservation does not mean that it was in use."])),
   ];
-}
-
-/**
- * Returns warnings about other holders close to the time. A subscriber's move to another BNG is not a change of holder.
- *
- * @param {History} found
- * @param {History | null} around
- * @param {number} instant
- * @returns {string[]}
- */
-function closeChanges(found, around, instant) {
-  if (around === null || around.truncated) {
-    return ["The page could not check whether the holder changed close to this time."];
-  }
-  const subscribers = new Set(found.tenures.map((tenure) => tenure.subscriber_id));
-  const continues = (/** @type {Tenure} */ tenure) => around.tenures.some((other) => other.to === tenure.from && other.subscriber_id === tenure.subscriber_id);
-  const changes = around.tenures.flatMap((tenure) => [
-    { tenure, millis: Date.parse(tenure.from), verb: "got", counts: () => !continues(tenure) },
-    { tenure, millis: Date.parse(tenure.to ?? ""), verb: "lost", counts: () => tenure.reason !== "moved" || !subscribers.has(tenure.subscriber_id) },
-  ]).filter(({ millis, counts }) => Math.abs(millis - instant) <= CLOSE_MILLIS && counts());
-  const nearest = changes.sort((a, b) => Math.abs(a.millis - instant) - Math.abs(b.millis - instant)).slice(0, 4).sort((a, b) => a.millis - b.millis);
-  const text = nearest.map(({ tenure, millis, verb }) =>
-    `${tenure.subscriber_id} ${verb} it ${span(Math.max(1, Math.abs(millis - instant) / 1000))} ${millis > instant ? "later" : "earlier"}`);
-  return text.length === 0 ? []
-    : [`The holder changed within ${span(CLOSE_MILLIS / 1000)} of this time: ${text.join("; ")}. Check the sender's clock before you act.`];
 }
 
 /**
