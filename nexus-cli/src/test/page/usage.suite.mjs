@@ -89,6 +89,19 @@ export function usageSuite({ cluster, allocate, release, keys, signedIn }) {
       await cluster.api("DELETE", "pools/hamlet");
     });
 
+    it("shows the node's trend, and projects none of its own", async () => {
+      assert.doesNotMatch(await tab.visit({ view: "pool", id: "town-b" }), /Trend of the daily peak/);
+      // A real trend needs a week of history, so the test puts one into the node's response.
+      const planner = await signedIn();
+      await planner.page.route(/town-b\/usage/, async (route) => {
+        await route.fulfill({ json: { ...await (await route.fetch()).json(), trend: { days: 9, per_day: 25, peak: 12 } } });
+      });
+      assert.match(await planner.visit({ view: "pool", id: "town-b" }), /Trend of the daily peak\s+\+25 per day over 9 days/);
+      await planner.sees("#view .chart", "Allocated");
+      assert.doesNotMatch(await planner.page.innerText("#view .chart"), /Projected/);
+      await planner.page.close();
+    });
+
     it("marks the addresses of expired leases as suspect, and lists them for a pool and a group", async () => {
       await cluster.api("POST", "pools", { id: "lapsed", cidr: "10.84.0.0/26" });
       await cluster.api("POST", "groups", { id: "lapsed-group", pools: ["lapsed"] });

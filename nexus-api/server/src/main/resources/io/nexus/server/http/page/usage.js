@@ -11,9 +11,6 @@ import { facts, note, time } from "./ui.js";
 const HOUR = 3600;
 const DAY = 24 * HOUR;
 const STALE_MILLIS = 60_000;
-/** With fewer days of history, the node fits no trend. */
-const TREND_DAYS_MIN = 7;
-const PROJECTED_DAYS = 14;
 /** Below this utilization the chart leaves out the size, which would flatten the curve. */
 const SIZE_SHOWN_FROM = 0.1;
 /** @type {Record<string, string>} */
@@ -25,7 +22,7 @@ const LEVELS = { CRITICAL: "bad", WARNING: "warn" };
  * @property {import("./states.js").Counts} addresses
  * @property {{summary: string, severity: string}} outlook
  * @property {{net_per_hour_1h?: number, net_per_hour_24h?: number}} forecast
- * @property {{days: number, per_day: number, peak: number}} trend
+ * @property {{days: number, per_day: number}} trend per_day is 0 until the history is long enough for a trend
  * @property {{time: number, allocated: number, size: number, demo: boolean}[]} samples at least the current hour
  * @property {{staleness_ms: number}[]} as_of
  */
@@ -49,8 +46,7 @@ export function usageSection(id, isInGroup) {
         ["Used", percent(addresses.used).replace(" %", "\u00a0%")],
         ["Net rate, last hour and day", forecast.net_per_hour_1h === undefined ? "not known yet"
           : `${signed(forecast.net_per_hour_1h)} and ${signed(forecast.net_per_hour_24h ?? 0)} per hour`],
-        ["Trend of the daily peak", trend.days < TREND_DAYS_MIN ? `needs ${TREND_DAYS_MIN} days of history`
-          : `${signed(trend.per_day)} per day over ${plural(trend.days, "day")}`],
+        ["Trend of the daily peak", trend.per_day !== 0 && `${signed(trend.per_day)} per day over ${plural(trend.days, "day")}`],
       ]),
       waits(addresses, id),
       history(usage),
@@ -64,23 +60,16 @@ export function usageSection(id, isInGroup) {
 const signed = (value) => `${value > 0 ? "+" : ""}${rate(value)}`;
 
 /** @param {Usage} usage */
-function history({ samples, trend }) {
+function history({ samples }) {
   const byHour = new Map(samples.map((sample) => [sample.time, sample]));
   const latest = samples[samples.length - 1];
-  const hasTrend = trend.days >= TREND_DAYS_MIN;
   const first = Math.min(samples[0].time, latest.time - DAY);
-  const last = latest.time + (hasTrend ? PROJECTED_DAYS * DAY : 0);
-  const hours = Array.from({ length: (last - first) / HOUR + 1 }, (_, index) => first + index * HOUR);
+  const hours = Array.from({ length: (latest.time - first) / HOUR + 1 }, (_, index) => first + index * HOUR);
   const peak = Math.max(...samples.map((sample) => sample.allocated));
   /** @type {import("./chart.js").Series[]} */
   const series = [{ label: "Allocated", values: hours.map((hour) => byHour.get(hour)?.allocated ?? null) }];
   if (peak >= latest.size * SIZE_SHOWN_FROM) {
-    series.push({ label: "Size", color: "--ink", dashed: true, values: hours.map((hour) => (hour > latest.time ? latest : byHour.get(hour))?.size ?? null) });
-  }
-  if (hasTrend) {
-    const projected = (/** @type {number} */ hour) =>
-      Math.min(latest.size, Math.max(0, trend.peak + (trend.per_day * (hour - latest.time)) / DAY));
-    series.push({ label: "Projected peak", color: "--link", dashed: true, values: hours.map((hour) => (hour < latest.time ? null : projected(hour))) });
+    series.push({ label: "Size", color: "--ink", dashed: true, values: hours.map((hour) => byHour.get(hour)?.size ?? null) });
   }
   return chart(hours, series, {
     label: `Allocations per hour: ${size(samples[0].allocated)} at first, ${size(peak)} at most, and ${size(latest.allocated)} now`,
