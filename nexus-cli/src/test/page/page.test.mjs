@@ -254,6 +254,9 @@ describe("status page", () => {
       assert.match(await tab.search("jane@isp.example"), /100\.64\.0\.7[^]*may be up to \d+ s old/);
       assert.match(await tab.search("100.64.0.7"), /jane@isp\.example[^]*Allocation history/);
       await tab.screenshot("no-quorum");
+      for (const params of [{ view: "pool", id: "homes" }, { view: "bngs" }, { view: "history", ip: "100.64.0.7" }]) {
+        assert.match(await tab.visit(params), /may be up to \d+ s old/);
+      }
       assert.match(await tab.follow("Events"), /entries of n2 are missing[^]*Node n2 stopped responding/);
       await tab.screenshot("events-no-quorum");
     } finally {

@@ -1,7 +1,7 @@
 // The view of one BNG, which RADIUS packets name, or of one gateway id that an API client has used.
 
 import { bngBlocksSection } from "./blocks.js";
-import { addressOf, interval, isOnApi, kindOf, labelOf, lastReport, REFRESH_SECONDS, staleness, stateChip, syncSection } from "./bngs.js";
+import { addressOf, interval, isOnApi, kindOf, labelOf, lastReport, REFRESH_SECONDS, stateChip, syncSection } from "./bngs.js";
 import { commaSeparated } from "./catalogue.js";
 import { el } from "./dom.js";
 import { whole } from "./format.js";
@@ -11,6 +11,7 @@ import { refusalsSection } from "./refusals.js";
 import { section } from "./section.js";
 import { conflictTable, describe, dropTable, unreachable } from "./shadow.js";
 import { get } from "./source.js";
+import { staleness } from "./staleness.js";
 import { bngTablesSection } from "./tables.js";
 import { bngLink, chip, command, facts, findLink, heading, link, note, operand, poolLink, table, time } from "./ui.js";
 
@@ -31,7 +32,7 @@ export function bngView(context) {
     return note(["This BNG has no name or address. See the ", link({ view: "bngs" }, "list of BNGs"), "."]);
   }
   return [heading("BNG", id), section(null, async () => {
-    /** @type {{bngs: Bng[], tables: import("./tables.js").BngTables[], as_of: {staleness_ms: number}[]}} */
+    /** @type {{bngs: Bng[], tables: import("./tables.js").BngTables[], as_of: import("./staleness.js").AsOf}} */
     const { bngs, tables, as_of: asOf } = await get(`api/v1/bngs?name_or_address=${encodeURIComponent(id)}`);
     // Leases and refusals name a BNG by its NAS-Identifier, even if the URL has its address.
     const gateway = bngs.length === 1 ? labelOf(bngs[0].identities[0]) : id;

@@ -4,6 +4,7 @@ import { el } from "./dom.js";
 import { plural, span, whole } from "./format.js";
 import { section } from "./section.js";
 import { get } from "./source.js";
+import { staleness } from "./staleness.js";
 import { chip, command, heading, link, note, table, time, viewForm } from "./ui.js";
 
 /** @typedef {{name: string, ipv4: string, ipv6: string, source: string}} BngIdentity */
@@ -30,8 +31,6 @@ import { chip, command, heading, link, note, table, time, viewForm } from "./ui.
  */
 
 export const REFRESH_SECONDS = 15;
-/** A replica that is further behind than this gets a note. */
-const STALE_MILLIS = 10_000;
 
 /** @param {import("./views.js").ViewContext} context */
 export function bngsView({ identity }) {
@@ -46,7 +45,7 @@ export function bngsView({ identity }) {
   ];
 }
 
-/** @param {{bngs: Bng[], total: number, expiry_suspended: boolean, as_of: {staleness_ms: number}[]}} list */
+/** @param {{bngs: Bng[], total: number, expiry_suspended: boolean, as_of: import("./staleness.js").AsOf}} list */
 function bngTable({ bngs, total, expiry_suspended: isSuspended, as_of: asOf }) {
   /** @type {Map<string, number>} */
   const countByName = new Map();
@@ -143,10 +142,4 @@ export function stateChip(bng) {
     return chip("silent path", "warn");
   }
   return bng.interval_too_long ? chip("reports late", "warn") : chip("reporting", "good");
-}
-
-/** @param {{staleness_ms: number}[]} asOf */
-export function staleness(asOf) {
-  return asOf.some((segment) => segment.staleness_ms < 0 || segment.staleness_ms > STALE_MILLIS)
-    && el("p", { class: "warn" }, "This node's replicas are not current, so recent reports may be missing.");
 }

@@ -7,11 +7,11 @@ import { subscriberResult } from "./subscriber.js";
 import { names, plural } from "./format.js";
 import { refusalsSection } from "./refusals.js";
 import { get } from "./source.js";
+import { staleness } from "./staleness.js";
 import { bngLink, chip, findLink, heading, link, note, table } from "./ui.js";
 
 const SPACES_MAX = 8;
 const POOLS_NAMED = 8;
-const STALE_MILLIS = 1000;
 const REFRESH_SECONDS = 5;
 
 /** @type {Record<string, string>} */
@@ -33,7 +33,7 @@ const FIELDS = { subscriber_id: "user name", mac: "MAC address", duid: "DUID", g
  * @property {import("./unitcard.js").Lease[]} leases
  */
 
-/** @typedef {{matches: Match[], queried_address: string, truncated: boolean, note: string, as_of: {staleness_ms: number}[]}} SearchResponse */
+/** @typedef {{matches: Match[], queried_address: string, truncated: boolean, note: string, as_of: import("./staleness.js").AsOf}} SearchResponse */
 
 /** @param {import("./views.js").ViewContext} context */
 export function searchView(context) {
@@ -43,7 +43,7 @@ export function searchView(context) {
     /** @type {SearchResponse} */
     const answer = await get(`api/v1/search?q=${encodeURIComponent(text)}`);
     // The details include the address history, each query of which is a line in the audit log, so they are read only after a change.
-    const found = JSON.stringify([answer.matches, answer.note, stalenessOf(answer) > STALE_MILLIS]);
+    const found = JSON.stringify([answer.matches, answer.note, Boolean(staleness(answer.as_of))]);
     if (mayKeep && found === shown) {
       return UNCHANGED;
     }
@@ -51,9 +51,6 @@ export function searchView(context) {
     return results(text, answer, context);
   }, REFRESH_SECONDS));
 }
-
-/** @param {SearchResponse} answer */
-const stalenessOf = (answer) => Math.max(...answer.as_of.map((segment) => segment.staleness_ms));
 
 /**
  * @param {string} text
@@ -68,7 +65,6 @@ async function results(text, answer, context) {
   const isUnowned = address !== "" && addresses.length + pools.length === 0;
   const subscriber = namedSubscriber(text, matches);
   const others = matches.filter((match) => match !== subscriber && !addresses.includes(match));
-  const staleness = stalenessOf(answer);
   return [
     matches.length === 0 && !isUnowned && el("p", {}, answer.note),
     answer.truncated && matches.length > 0 && el("p", { class: "warn" }, answer.note),
@@ -87,7 +83,7 @@ async function results(text, answer, context) {
     others.length > 0 && [el("h3", {}, others.length < matches.length ? "Other matches" : "Matches"), matchTable(others)],
     // A subscriber whose logins have all been refused has nothing that the search could find.
     !address && !subscriber && !matches.some((match) => match.exact) && refusalsSection({ subscriber: text }, context),
-    staleness > STALE_MILLIS && note(`This result may be up to ${Math.round(staleness / 1000)} s old.`),
+    staleness(answer.as_of),
   ];
 }
 

@@ -7,6 +7,7 @@ import { downloadButton } from "./download.js";
 import { clock, span } from "./format.js";
 import { failure, section } from "./section.js";
 import { get, Refused } from "./source.js";
+import { staleness } from "./staleness.js";
 import { addressOf, historyWarnings, timeline, zonedTime } from "./timeline.js";
 import { bngLink, command, facts, findLink, heading, link, note, operand, poolLink, viewForm } from "./ui.js";
 
@@ -26,14 +27,13 @@ import { bngLink, command, facts, findLink, heading, link, note, operand, poolLi
  * @property {{reserved_for: string, reserved_from?: string, reserved_to?: string}[]} reservations
  * @property {boolean} truncated
  * @property {string} [known_from]
- * @property {{staleness_ms: number | string}[]} as_of
+ * @property {import("./staleness.js").AsOf} as_of
  */
 
 /** @typedef {{view: string, ip: string, at: string, zone: string, space: string}} Question the parameters of the view */
 
 /** The timeline reaches this far to both sides of the time. */
 const AROUND_MILLIS = 7 * 86_400_000;
-const STALE_MILLIS = 1000;
 const BROWSER_ZONE = Intl.DateTimeFormat().resolvedOptions().timeZone;
 
 /** @param {import("./views.js").ViewContext} context */
@@ -102,7 +102,7 @@ async function answer(question, context) {
   const found = await get(`api/v1/history/${encodeURIComponent(ip)}?${query({ at, zone, space })}`);
   const elsewhere = found.tenures.length === 0 && await outsidePools(found.ip, question, context).catch(() => null);
   if (!found.at) {
-    return [elsewhere, staleness(found), holders(found, found, question, {})];
+    return [elsewhere, staleness(found.as_of), holders(found, found, question, {})];
   }
   const instant = Date.parse(found.at);
   const range = {
@@ -116,7 +116,7 @@ async function answer(question, context) {
     historyWarnings(found),
     elsewhere,
     (found.time_warnings ?? []).map((text) => el("p", { class: "warn" }, text)),
-    staleness(found),
+    staleness(found.as_of),
     found.tenures.map((tenure) => details(tenure, found.zone)),
     el("p", {}, whohad(found.ip, { at: found.at, space })),
     around ? holders(around, found, question, range) : note("The holders before and after this time could not be read."),
@@ -165,14 +165,6 @@ async function outsidePools(ip, question, { identity, model, reloadPools }) {
   return !spaces.has(space) && el("p", {},
     `No current pool ${identity.scope ? "within this credential's scope " : ""}in the address space ${space} contains this address. `,
     [...spaces].slice(0, 20).map((other) => [link({ ...question, space: other }, `Look in ${other}`), ". "]));
-}
-
-/** @param {History} found */
-function staleness(found) {
-  const ages = found.as_of.map((each) => Number(each.staleness_ms));
-  const worst = Math.max(0, ...ages);
-  return ages.some((age) => age < 0) ? el("p", { class: "warn" }, "This node has not heard from a leader, so it may lack recent changes.")
-    : worst > STALE_MILLIS && el("p", { class: "warn" }, `This node may lack the changes of the last ${span(worst / 1000)}.`);
 }
 
 /**

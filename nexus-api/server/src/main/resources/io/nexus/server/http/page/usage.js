@@ -5,12 +5,12 @@ import { el } from "./dom.js";
 import { percent, plural, rate, size } from "./format.js";
 import { section } from "./section.js";
 import { get } from "./source.js";
+import { staleness } from "./staleness.js";
 import { inOneLine, waits } from "./states.js";
 import { facts, note, time } from "./ui.js";
 
 const HOUR = 3600;
 const DAY = 24 * HOUR;
-const STALE_MILLIS = 60_000;
 /** Below this utilization the chart leaves out the size, which would flatten the curve. */
 const SIZE_SHOWN_FROM = 0.1;
 /** @type {Record<string, string>} */
@@ -24,7 +24,7 @@ const LEVELS = { CRITICAL: "bad", WARNING: "warn" };
  * @property {{net_per_hour_1h?: number, net_per_hour_24h?: number}} forecast
  * @property {{days: number, per_day: number}} trend per_day is 0 until the history is long enough for a trend
  * @property {{time: number, allocated: number, size: number, demo: boolean}[]} samples at least the current hour
- * @property {{staleness_ms: number}[]} as_of
+ * @property {import("./staleness.js").AsOf} as_of
  */
 
 /**
@@ -39,8 +39,7 @@ export function usageSection(id, isInGroup) {
     return [
       await isInGroup ? el("p", { class: "verdict" }, `This pool alone: ${summary}.`)
         : el("p", { class: `verdict ${LEVELS[severity] ?? ""}` }, `${summary[0].toUpperCase()}${summary.slice(1)}.`),
-      usage.as_of.some((replica) => replica.staleness_ms < 0 || replica.staleness_ms > STALE_MILLIS)
-        && el("p", { class: "warn" }, "This node has not heard from a leader recently, so the figures may be out of date."),
+      staleness(usage.as_of),
       facts([
         ["Addresses", `${size(usage.size)}: ${inOneLine(addresses)}`],
         ["Used", percent(addresses.used).replace(" %", "\u00a0%")],
