@@ -249,7 +249,8 @@ describe("status page", () => {
     await tab.follow("Overview");
     cluster.pauseMajority();
     try {
-      await tab.sees("#state.bad h2", "n1 can reach no other node");
+      await tab.sees("#state.bad h2", "n1 sees segments without a majority");
+      await tab.sees("#state", /have no majority: this node is cut off, or these nodes are down: n2, n3/);
       await tab.sees("#state", /cannot allocate addresses\. Lookups still work/);
       assert.match(await tab.search("jane@isp.example"), /100\.64\.0\.7[^]*may be up to \d+ s old/);
       assert.match(await tab.search("100.64.0.7"), /jane@isp\.example[^]*Allocation history/);

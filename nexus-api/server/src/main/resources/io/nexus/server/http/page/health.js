@@ -51,38 +51,34 @@ function aboutCluster(finding) {
 }
 
 function headline({ status, nodes, segments }) {
-  const up = nodes.filter(isUp).length;
-  const owned = segments.filter((segment) => segment.owner !== null).length;
   if (status.cluster_id === "" || !status.ready) {
     return "This node is starting";
   }
-  const who = nodes.length === 1 ? "The node is up" : up === nodes.length ? `All ${up} nodes are up` : `${up} of ${nodes.length} nodes are up`;
-  return `${who}, ${owned === segments.length ? "every segment has a leader" : `${owned} of ${segments.length} segments have a leader`}`;
+  const who = nodes.length === 1 ? "The node is up" : nodes.every(isUp) ? `All ${nodes.length} nodes are up` : "Not all nodes are up";
+  return `${who}, ${segments.every((segment) => segment.owner !== null) ? "every" : "not every"} segment has a leader`;
 }
 
-function isCutOff({ nodes }) {
-  return nodes.length > 1 && nodes.filter(isUp).length * 2 <= nodes.length;
+/** @returns {{message: string} | undefined} the node's warning that some segments have no majority */
+function noMajority({ status }) {
+  return status.warning_details.find(({ kind }) => kind === "NO_MAJORITY");
 }
 
 function ownNode(model) {
-  const { status, nodes, self } = model;
-  const findings = status.not_ready_because.map((reason) => ({
-    level: status.uptime_seconds < 60 ? "note" : "warn",
-    text: `${self.name} is not ready: ${reason}.`,
-  }));
-  if (isCutOff(model)) {
-    const heard = nodes.filter(isUp).length;
+  const { status, self } = model;
+  const findings = status.not_ready_because.map((reason) => ({ level: "warn", text: `${self.name} is not ready: ${reason}.` }));
+  const warning = noMajority(model);
+  if (warning) {
     findings.push({
       level: "bad",
-      text: `${self.name} can reach ${heard === 1 ? "no other node" : `only ${heard} of ${nodes.length} nodes`}. Either it is partitioned `
-        + "or the other nodes are down. It still serves lookups from its local replicas, which may be stale.",
+      text: `${self.name} sees segments without a majority. ${sentence(warning.message)} `
+        + "This node still serves lookups from its local replicas, which may be stale.",
     });
   }
   return findings;
 }
 
 function nodes(model) {
-  const silent = isCutOff(model) ? [] : model.nodes.filter((node) => !isUp(node));
+  const silent = model.nodes.filter((node) => !isUp(node));
   return [
     ...silent.map((node) => {
       const last = node.last_seen_ms < 0 ? "No heartbeat has been received." : `The last heartbeat arrived ${span(node.last_seen_ms / 1000)} ago.`;
@@ -108,9 +104,9 @@ function owners({ status, segments, meta }) {
     const which = orphaned.length === segments.length ? "No segment has a leader"
       : orphaned.length === 1 ? `Segment ${orphaned[0].segment} has no leader`
       : `Segments ${names(orphaned.map((segment) => segment.segment), 6)} have no leader`;
-    const count = orphaned.reduce((sum, segment) => sum + segment.pools, 0);
-    const effect = count === 0 ? "No pools are affected." : `${plural(count, "pool")} cannot allocate addresses. Lookups still work.`;
-    findings.push({ level: count > 0 ? "bad" : "warn", text: `${which}. ${effect}` });
+    findings.push(orphaned.some((segment) => segment.pools > 0)
+      ? { level: "bad", text: `${which}. The pools there cannot allocate addresses. Lookups still work.` }
+      : { level: "warn", text: `${which}. No pools are affected.` });
   }
   if (meta && meta.owner === null) {
     findings.push({ level: "warn", text: "The meta group has no leader, so pool and membership changes are unavailable." });
@@ -146,7 +142,7 @@ function withoutDownNodes(list) {
 /** The node's own warnings, except those that another finding repeats. */
 function told({ status, alerts: list, alertsFailed }) {
   const warnings = status.warning_details
-    .filter(({ kind, alerted }) => kind !== "NODE_UNREACHABLE" && (list === null || alertsFailed || !alerted))
+    .filter(({ kind, alerted }) => kind !== "NODE_UNREACHABLE" && kind !== "NO_MAJORITY" && (list === null || alertsFailed || !alerted))
     .map(({ critical, message }) => ({ level: critical ? "bad" : "warn", text: sentence(message) }));
   const moves = status.moves.length;
   return moves === 0 ? warnings : [...warnings, { level: "note", text: `${plural(moves, "replica move")} in progress.` }];
