@@ -57,6 +57,23 @@ export function alertsSuite(shared) {
       await tab.page.close();
     });
 
+    it("says when it leaves out alerts, or the node has done so", async () => {
+      const tab = await shared.signedIn();
+      const alerts = ["a", "b", "c"].map((subject) => (
+        { kind: "POOL_FULL", severity: "CRITICAL", subject, summary: `Pool ${subject} is full`, advice: "", commands: [] }));
+      const totals = { POOL_FULL: alerts.length };
+      await tab.page.route(/api\/v1\/alerts/, async (route) => {
+        await route.fulfill({ json: { ...await (await route.fetch()).json(), alerts, totals } });
+      });
+      await tab.seesAfterPolling("#state", "leaves out further alerts");
+      const all = await tab.follow("Show all alerts", "#state");
+      assert.match(all, /Pool c is full/);
+      assert.doesNotMatch(all, /leaves out/);
+      totals.POOL_FULL = 101;
+      assert.match(await tab.visit({ view: "alerts" }), /leaves out further alerts/);
+      await tab.page.close();
+    });
+
     it("shows the table of a BNG that synchronizes, and its lease without a deadline", async () => {
       await cluster.api("POST", "pools", { id: "bath", cidr: "10.79.0.0/24", ttl: 3600 });
       const tab = await shared.signedIn();

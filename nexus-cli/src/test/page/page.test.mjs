@@ -88,6 +88,7 @@ describe("status page", () => {
     await tab.follow("Cluster");
     assert.equal(await tab.page.locator("#nodes li").count(), 3);
     assert.equal(await tab.page.getByRole("option", { name: /^Segment \d, leader n\d/ }).count(), 3);
+    await tab.sees("#ring svg", /3 segments\s*3 pools/);
     await tab.sees("p.note:has-text('Thick arcs')", "thin arcs show the other voters");
     await tab.screenshot("cluster");
   });

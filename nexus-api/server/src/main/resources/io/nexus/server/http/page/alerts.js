@@ -1,7 +1,7 @@
 // Shows the alerts of GET /api/v1/alerts, and the page's own findings about the cluster, with their remedies.
 
 import { el, keep, mark } from "./dom.js";
-import { names, plural } from "./format.js";
+import { names } from "./format.js";
 import { section } from "./section.js";
 import { get } from "./source.js";
 import { commandLine, heading, link, note, prose } from "./ui.js";
@@ -81,10 +81,10 @@ export function alertFindings(list, perKind = FIRST_SCREEN_PER_KIND) {
     link: linkOf(alert),
     commands: alert.commands,
   }));
-  const hidden = Object.values(list.totals).reduce((sum, count) => sum + count, 0) - shown.length;
-  if (hidden > 0) {
-    const all = shown.length < list.alerts.length ? { text: "Show all alerts", target: { view: "alerts" } } : undefined;
-    findings.push({ level: "note", text: `The list leaves out ${plural(hidden, "more alert")} of these kinds.`, link: all });
+  const isCut = shown.length < list.alerts.length;
+  if (isCut || [...counts].some(([kind, listed]) => listed < list.totals[kind])) {
+    const all = isCut ? { text: "Show all alerts", target: { view: "alerts" } } : undefined;
+    findings.push({ level: "note", text: "The list leaves out further alerts of these kinds.", link: all });
   }
   if (list.unreachable_nodes.length > 0) {
     findings.push({ level: "note", text: `Address conflicts that only ${names(list.unreachable_nodes)} saw are missing from the list.` });

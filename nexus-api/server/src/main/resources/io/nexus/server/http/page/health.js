@@ -136,7 +136,7 @@ function alerts({ alerts: list, alertsFailed, status }) {
 
 /** The findings of nodes() name these nodes sooner, and with their last heartbeat. */
 function withoutDownNodes(list) {
-  return { ...list, alerts: list.alerts.filter(({ kind }) => kind !== "NODE_DOWN"), totals: { ...list.totals, NODE_DOWN: 0 } };
+  return { ...list, alerts: list.alerts.filter(({ kind }) => kind !== "NODE_DOWN") };
 }
 
 /** The node's own warnings, except those that another finding repeats. */

@@ -67,9 +67,9 @@ export function ring(section, filter) {
       say(lines[0], segment.owner ? `leader ${segment.owner.name}` : "no leader");
       say(lines[1], `${size(segment.allocations)} allocated in ${plural(segment.pools, "pool")}`);
     } else {
-      say(title, size(model.segments.reduce((sum, each) => sum + each.allocations, 0)));
-      say(lines[0], "allocations");
-      say(lines[1], `${plural(model.meta?.pools ?? 0, "pool")}, ${plural(model.segments.length, "segment")}`);
+      say(title, plural(model.segments.length, "segment"));
+      say(lines[0], plural(model.meta?.pools ?? 0, "pool"));
+      say(lines[1], "");
     }
   }
 
