@@ -186,6 +186,11 @@ public final class LoginHandler {
                 && (match != SuspectMatch.OWN_LINE || suspicion.lease().usage().hasMarkOfOtherLine())) {
             return SuspectMatch.OTHER_LINE;
         }
+        if (!isNameShared
+                && suspicion.lease().holder().equals(holder)
+                && transaction.suspects().isUnlistedSinceLoss(unit)) {
+            return SuspectMatch.OWN_LINE; // no session uses the address, so the login need not prove its line
+        }
         return match == SuspectMatch.POSSIBLY_OWN && isNameShared && isRestartDisproved(unit, suspicion)
                 ? SuspectMatch.OTHER_LINE
                 : match;

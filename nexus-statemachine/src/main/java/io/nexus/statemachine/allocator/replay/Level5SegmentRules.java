@@ -20,6 +20,11 @@ class Level5SegmentRules extends SegmentRules {
     }
 
     @Override
+    public boolean returnsUnlistedAddressAfterLoss() {
+        return false;
+    }
+
+    @Override
     public boolean vouchesAfterLostWrites() {
         return false;
     }

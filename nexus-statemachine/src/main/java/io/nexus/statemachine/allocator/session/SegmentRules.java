@@ -40,6 +40,11 @@ public class SegmentRules {
         return true;
     }
 
+    /** After lost writes, a subscriber keeps the right to return to a suspect address once the session tables have shown it to be unused. */
+    public boolean returnsUnlistedAddressAfterLoss() {
+        return true;
+    }
+
     /** An address whose session may still be running goes to no other user name, even if the pool has no other address. */
     public boolean withholdsWithoutProof() {
         return true;

@@ -163,6 +163,9 @@ public final class ReuseWaits {
 
     /** Ends the oldest waits that the tables have outlasted, or any if no opted-in BNG is left. */
     void endProven(PoolState pool) {
+        if (keepsWaitsWhileLearning(pool)) {
+            return;
+        }
         long first = Long.MAX_VALUE;
         long last = UnitBitmap.NONE;
         for (; ended < ENDED_PER_BATCH && !pool.waits().units().isEmpty(); ended++) {
@@ -183,6 +186,16 @@ public final class ReuseWaits {
         if (last != UnitBitmap.NONE) {
             pool.holds().stopSkipping(new UnitRange(first, last));
         }
+    }
+
+    /**
+     * The end of a wait lifts the address's suspicion. A pool that learns would then have to end the hold too, because it has not heard
+     * of all sessions yet. It chooses no address for a newcomer anyway, so its waits last until it resumes.
+     */
+    private boolean keepsWaitsWhileLearning(PoolState pool) {
+        return transaction.rules().returnsUnlistedAddressAfterLoss()
+                && pool.lostWrites().isLearning()
+                && hasOptedInBng(pool);
     }
 
     private void begin(UnitState unit, String subscriber) {

@@ -235,6 +235,12 @@ public record SessionTables(BatchTransaction transaction, RowOverlay rows, IdleO
         return slowest == null || hasSeen(slowest, millis);
     }
 
+    /** True if the latest two tables of every BNG of the pool began after this time. */
+    boolean haveBegunAfter(PoolState pool, long millis) {
+        OptInRow slowest = pool.optedIn().slowest();
+        return slowest != null && slowest.earlierBegunMillis() > afterSteps(millis);
+    }
+
     /** True if both tables began so long after this time that no Access-Accept can still have been on its way to the BNG. */
     private boolean hasSeen(OptInRow row, long millis) {
         return row.earlierBegunMillis() >= afterSteps(millis) + LOGIN_MILLIS_MAX;

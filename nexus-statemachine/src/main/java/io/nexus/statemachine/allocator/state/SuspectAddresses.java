@@ -16,6 +16,7 @@ import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.Stage;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.ReuseWaitRow;
 import io.nexus.statemachine.rows.Suspicion;
 import java.util.List;
 import java.util.Objects;
@@ -142,14 +143,37 @@ public final class SuspectAddresses {
     /** Lifts the suspicion of an address that two tables of each BNG have lacked, unless a BNG without tables may be using it. */
     void liftProven(UnitState unit) {
         Suspicion suspicion = unit.suspicion();
-        if (suspicion != null
-                && transaction.rules().withholdsWithoutProof()
-                && suspicion.lease().claims().all().isEmpty()
-                && suspicion.listedUntilMillis() == 0
-                && sendsTables(unit.pool(), suspicion.bng())
-                && all(suspicion.lease().usage().sessions(), session -> sendsTables(unit.pool(), session.bng()))) {
+        if (suspicion != null && transaction.rules().withholdsWithoutProof() && canTablesLift(unit.pool(), suspicion)) {
             lift(unit);
         }
+    }
+
+    /**
+     * True if two tables of each BNG have shown that nobody uses this suspect address, which no login has been granted since the pool
+     * lost writes. Its wait lasts up to two minutes longer, for an Access-Accept that was on its way when the lease ended. Here the last
+     * Access-Accept was sent before the loss, so the two minutes count from the loss.
+     */
+    public boolean isUnlistedSinceLoss(UnitState unit) {
+        PoolState pool = unit.pool();
+        Suspicion suspicion = Objects.requireNonNull(unit.suspicion());
+        LostWrites lost = pool.lostWrites();
+        ReuseWaitRow wait = pool.waits().get(unit.unit());
+        return transaction.rules().returnsUnlistedAddressAfterLoss()
+                && wait != null
+                && !lost.isLearning()
+                && lost.isUnverified(suspicion.lease())
+                && all(suspicion.lease().usage().sessions(), session -> lost.precedesRepair(session.loginAtMillis()))
+                && canTablesLift(pool, suspicion)
+                && transaction.tables().haveSeen(pool, lost.tablesCountAfterMillis())
+                && transaction.tables().haveBegunAfter(pool, wait.sinceMillis());
+    }
+
+    /** True if only RADIUS BNGs that send tables may be using the address, and none of their tables still shows it. */
+    private static boolean canTablesLift(PoolState pool, Suspicion suspicion) {
+        return suspicion.lease().claims().all().isEmpty()
+                && suspicion.listedUntilMillis() == 0
+                && sendsTables(pool, suspicion.bng())
+                && all(suspicion.lease().usage().sessions(), session -> sendsTables(pool, session.bng()));
     }
 
     private static boolean sendsTables(PoolState pool, Bng bng) {
