@@ -60,7 +60,8 @@ final class NodeCheck {
                             Phrases.outliers(clusters),
                             "The nodes belong to different clusters: " + Phrases.distribution(clusters) + ".",
                             "A node that first starts without cluster.peers bootstraps its own cluster. If that was a mistake, export"
-                                    + " any data that it holds, then stop it, empty its data directory and run `nexus join HOST:PORT --token TOKEN`."));
+                                    + " any data that it holds, then stop it, empty its data directory and run"
+                                    + " `nexus join HOST:PORT --token TOKEN --config FILE`."));
         }
         return findings;
     }

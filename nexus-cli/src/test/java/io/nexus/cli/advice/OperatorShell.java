@@ -14,6 +14,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.TestInfo;
 
 /** Runs commands against one node as an operator would paste them, so a real shell splits them into words. */
 public final class OperatorShell {
-    private static final Pattern PRINTED_COMMAND = Pattern.compile("`(nexus [^`]+)`|(?m)(?:^ +|[Rr]un: )(nexus .+)$");
+    private static final Pattern PRINTED_COMMAND = Pattern.compile("`(nexus [^`]+)`|(?m)(?:^ +|: +)(nexus .+)$");
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     private final Operator operator;
@@ -35,6 +36,12 @@ public final class OperatorShell {
     public OperatorShell(String grpc, String http) {
         this.operator = Operator.inThisJvm(Map.of("NEXUS_SERVER", grpc));
         this.http = http;
+    }
+
+    /** Reaches a secured node with a profile. Such a shell cannot {@link #post}. */
+    OperatorShell(String grpc, Path profile) {
+        this.operator = Operator.inThisJvm(Map.of("NEXUS_SERVER", grpc, "NEXUS_PROFILE", profile.toString()));
+        this.http = "";
     }
 
     public Typed run(String command) throws IOException {
@@ -63,6 +70,11 @@ public final class OperatorShell {
      * @param replacements each placeholder, followed by what an operator would type for it
      */
     public String follow(String message, String subcommand, String... replacements) throws IOException {
+        return ok(take(message, subcommand, replacements));
+    }
+
+    /** Like {@link #follow}, but returns the command to a caller that must run it elsewhere, such as in its own process. */
+    public String take(String message, String subcommand, String... replacements) throws IOException {
         String command = commandsIn(message).stream()
                 .filter(each -> each.startsWith("nexus " + subcommand))
                 .findFirst()
@@ -72,7 +84,7 @@ public final class OperatorShell {
             command = command.replace(replacements[i], replacements[i + 1]);
         }
         followed.add(PrintedCommands.subcommand(words(command)));
-        return ok(command);
+        return command;
     }
 
     /** Requires that the test has followed each command that its annotation names. */

@@ -60,7 +60,7 @@ public final class TokenCommand {
                 server.print(created.getToken());
                 server.err()
                         .println("The token admits one node until " + Instant.ofEpochMilli(created.getExpiresAtMs())
-                                + ". On the new node, run `nexus join " + address + " --token TOKEN`.");
+                                + ". On the new node, run `nexus join " + address + " --token TOKEN --config FILE`.");
                 server.err().flush();
             }
             return ExitCode.OK.code();

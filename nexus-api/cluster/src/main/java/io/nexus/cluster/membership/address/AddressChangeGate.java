@@ -119,7 +119,8 @@ public final class AddressChangeGate implements AutoCloseable {
                 throw new DataDirectoryException(
                         "This node is already running at " + address + ", so this data directory is a"
                                 + " copy. To move the node, stop it, copy its data directory again and start only the copy. To"
-                                + " add a node, run `nexus join HOST:PORT --token TOKEN` with an empty data directory.");
+                                + " add a node, run `nexus join HOST:PORT --token TOKEN --config FILE` with an empty data"
+                        + " directory.");
             }
             if (plan.names(node.nodeId())) {
                 peers.put(node.nodeId(), address);

@@ -240,8 +240,8 @@ public record DataDirectory(Path root) {
                             + " then change the address.";
             throw DataDirectoryException.configurationMismatch(change + remedy
                     + " If the old address is gone, run `nexus remove"
-                    + " --dead " + recorded.name() + "` on another node and `nexus join` here with an empty data"
-                    + " directory; first read \"Change a node's address\" in docs/operations/membership.md.");
+                    + " --dead " + recorded.name() + "` on another node. Then empty this data directory and run"
+                    + " `nexus join HOST:PORT --token TOKEN --config FILE`. First read \"Change a node's address\" in docs/operations/membership.md.");
         }
         if (canRecord) {
             AddressChangeValidator.conflict(plan, configured).ifPresent(conflict -> {
