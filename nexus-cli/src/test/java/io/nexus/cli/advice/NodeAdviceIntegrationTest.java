@@ -1,9 +1,11 @@
 package io.nexus.cli.advice;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.nexus.cli.local.EmbeddedNode;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,6 +23,8 @@ final class NodeAdviceIntegrationTest {
         "NodeCheck: drain",
         "MembershipService: leave",
         "Degradation: segment recover",
+        "Degradation: remove",
+        "StoreOpener: segment recover",
         "LearningReport: pool resume"
     })
     void shrinkingCluster_servesAfterEachAdvice(@TempDir Path dir, TestInfo test) throws Exception {
@@ -40,9 +44,14 @@ final class NodeAdviceIntegrationTest {
             nodes.get(3).close();
             otherIsp.verifyServed(nexus);
 
+            nexus.ok("nexus pool create edge --cidr=10.1.0.0/24 --replicas=1 --node=n3");
+            nexus.ok("nexus allocate local --pool=edge --ip=10.1.0.9");
+            awaitText(nexus, "nexus lookup local", "10.1.0.9");
             nodes.get(2).close();
             awaitText(nexus, "nexus status", "node n3 does not answer");
             verifyRefusals(nexus);
+            recoverFromCorruptStore(nexus, dir);
+            otherIsp.verifyServed(nexus);
             nexus.ok("nexus remove --dead n3");
             awaitNoText(nexus, "nexus status", "n3");
             otherIsp.verifyServed(nexus);
@@ -56,10 +65,30 @@ final class NodeAdviceIntegrationTest {
             awaitNoText(nexus, "nexus doctor", "have no majority");
             nexus.follow(recovery, "pool resume", "POOL", "others");
             otherIsp.verifyServed(nexus);
+
+            nexus.follow(awaitText(nexus, "nexus status", "missing: n2"), "remove", "NODE", "n2");
+            awaitNoText(nexus, "nexus status", "n2");
+            otherIsp.verifyServed(nexus);
             nexus.verifyFollowed(test);
         } finally {
             nodes.forEach(EmbeddedNode::close);
         }
+    }
+
+    /** The stopped node n3 is the only voter of the pool "edge". */
+    private static void recoverFromCorruptStore(OperatorShell nexus, Path dir) throws Exception {
+        Files.writeString(dir.resolve("n3/store/CURRENT"), "damaged");
+        Map<String, String> n3 = Map.of(
+                "NEXUS_SEGMENTS", "1",
+                "NEXUS_PEER_ID", "n3",
+                "NEXUS_DATA_DIR", dir.resolve("n3").toString());
+        String refusal = String.valueOf(catchThrowable(() -> EmbeddedNode.cluster(dir, 1, node -> n3).forEach(EmbeddedNode::close)));
+        assertThat(refusal).contains("only voter");
+
+        assertThat(nexus.follow(refusal, "segment recover")).contains("To recover, add --execute");
+        nexus.follow(nexus.ok("nexus segment recover --execute --accept-data-loss"), "pool resume", "POOL", "edge");
+
+        assertThat(nexus.ok("nexus allocate newcomer --pool=edge")).contains("10.1.0.");
     }
 
     /** With n3 down, n1 cannot serve without n2. */

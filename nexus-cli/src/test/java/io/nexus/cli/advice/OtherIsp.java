@@ -8,11 +8,11 @@ import java.time.Duration;
 import java.util.Map;
 
 /** An ISP that has no part in a test's condition, and that no advice may harm. */
-final class OtherIsp {
+public final class OtherIsp {
 
     private int logins;
 
-    OtherIsp(OperatorShell nexus) throws IOException {
+    public OtherIsp(OperatorShell nexus) throws IOException {
 
         nexus.ok("nexus pool create others --cidr=10.255.0.0/24 --ttl=1h");
         nexus.ok("nexus isp set others --realm=others.example --pool=others");
@@ -20,7 +20,7 @@ final class OtherIsp {
     }
 
     /** Requires that its earlier subscriber still has the address, and that a new one can log in. */
-    void verifyServed(OperatorShell nexus) throws IOException {
+    public void verifyServed(OperatorShell nexus) throws IOException {
         Map<String, String> login =
                 Map.of("User-Name", "new" + logins++ + "@others.example", "NAS-Identifier", "other-bng");
         await().atMost(Duration.ofMinutes(1))

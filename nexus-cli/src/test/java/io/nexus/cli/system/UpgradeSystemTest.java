@@ -1,12 +1,16 @@
 package io.nexus.cli.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nexus.api.client.ClientSecurity;
 import io.nexus.api.client.ClientSettings;
 import io.nexus.api.client.NexusClient;
 import io.nexus.cli.NexusCommand;
+import io.nexus.cli.advice.FollowsAdvice;
+import io.nexus.cli.advice.OperatorShell;
+import io.nexus.cli.advice.OtherIsp;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.LocalSecurity;
@@ -25,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -131,15 +136,30 @@ class UpgradeSystemTest {
 
     @ParameterizedTest
     @MethodSource(Release.NEWEST)
-    void bootstrap_withOneReleasedNode_startsAtTheLevelOfTheRelease(Release from) throws IOException {
-        configure(from, 2);
+    @FollowsAdvice("UpgradeService: remove")
+    void bootstrap_withOneReleasedNode_staysAtTheLevelOfTheRelease_untilThatNodeIsRemoved(Release from, TestInfo test) throws IOException {
+        configure(from, 3);
         current.node("n1").start();
+        current.node("n3").start();
         released.node("n2").start();
         current.awaitReady(READY, text -> {});
 
         // The released node cannot tell that the upgrade is incomplete, so the command must ask another one.
         assertThat(succeed("n2", "upgrade", "status"))
                 .contains("at feature level " + release.featureLevel(), "Node " + tooOld("n2"));
+
+        OperatorShell nexus = new OperatorShell(current.node("n1").grpcAddress(), current.node("n1").httpAddress());
+        OtherIsp otherIsp = new OtherIsp(nexus);
+        released.node("n2").kill();
+        // The removal is refused as long as the node counts as running.
+        await().atMost(READY).until(() -> nexus.run("nexus status").text().contains("node n2 does not answer"));
+        String refusal = nexus.refused("nexus upgrade finalize");
+
+        nexus.follow(refusal, "remove");
+
+        nexus.ok("nexus upgrade finalize");
+        otherIsp.verifyServed(nexus);
+        nexus.verifyFollowed(test);
     }
 
     private void configure(Release from, int nodes) throws IOException {

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.nexus.cli.advice.FollowsAdvice;
+import io.nexus.cli.advice.OperatorShell;
 import io.nexus.cli.pki.KubernetesNames;
 import io.nexus.cli.profile.Profile;
 import io.nexus.cli.system.lab.Shell;
@@ -68,6 +70,7 @@ class StatefulSetSystemTest {
     }
 
     @Test
+    @FollowsAdvice("SurvivorPolicy: segment recover")
     void cluster_keepsItsAllocationsThroughEveryEvent(@TempDir Path dir) throws Exception {
         Optional<String> problem = PodNetwork.problem();
         assumeTrue(problem.isEmpty(), () -> "needs root for namespaces: " + problem.orElseThrow());
@@ -191,11 +194,16 @@ class StatefulSetSystemTest {
         awaitNotReadyBecause("may belong to a cluster, but does not reply", 0, 1, 2);
         kubelet.signal("CONT", 3, 4);
         awaitNotReadyBecause("cluster " + clusterId + " runs on nexus-3, nexus-4", 0, 1, 2);
-        assertThat(kubelet.logs()).contains("run `nexus segment recover` on one of those pods");
+        String advice = kubelet.logs().lines()
+                .filter(line -> line.contains("on one of those pods"))
+                .findFirst()
+                .orElseThrow();
+        String[] recover = OperatorShell.commandsIn(advice).get(0).substring("nexus ".length()).split(" ", -1);
 
         eventually(() -> assertThat(status(3).get("nodes").findValuesAsText("state"))
                 .filteredOn("DOWN"::equals)
                 .hasSize(3));
+        assertThat(nexus(3, recover)).contains("To recover, add --execute, and --accept-data-loss");
         nexus(3, "segment", "recover", "--execute", "--accept-data-loss");
         eventually(() -> nexus(3, "pool", "resume", "--all", "--accept-risk"));
         verify("recovered", 5);
