@@ -15,6 +15,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** Requires a test for each command that a message prints, so that no new advice reaches an operator untried. */
@@ -22,6 +24,7 @@ final class AdviceInventoryTest {
     /** An example of each printed command that changes nothing. {@link PoolAdviceIntegrationTest} runs them. */
     static final List<String> SHOWING = List.of(
             "alerts",
+            "allocations --pool=others",
             "block list --pool=others",
             "bng list",
             "bng show other-api-bng",
@@ -29,6 +32,7 @@ final class AdviceInventoryTest {
             "doctor",
             "explain online",
             "export --format=config",
+            "group show shown",
             "isp list",
             "key list",
             "pool list",
@@ -74,6 +78,14 @@ final class AdviceInventoryTest {
     }
 
     @Test
+    void eachSubcommand_isALiteral() throws IOException {
+        assertThat(PrintedCommands.computedInTree(Path.of("..")))
+                .as("classes that compute the word after `nexus`, and so hide a command from this test")
+                // Remedy gets a literal from each caller, and the other two print a version number.
+                .containsExactlyInAnyOrder("Remedy", "StatusCommand", "Version");
+    }
+
+    @Test
     void eachCommand_existsWithItsOptions() {
         assertThat(printed).allSatisfy(command -> {
             CommandLine resolved = PrintedCommands.resolve(command.words());
@@ -112,6 +124,7 @@ final class AdviceInventoryTest {
                     String advice = "Run `nexus pool"
                             + " list`, or see `nexus status`.";
                     Remedy remedy = Remedy.nexus("bng opt-out");
+                    String step = "Delete it:   nexus pool delete " + id;
                 }
                 """;
 
@@ -119,7 +132,23 @@ final class AdviceInventoryTest {
                 .containsExactly(
                         new Printed("Example", List.of("pool", "list"), true),
                         new Printed("Example", List.of("status"), false),
-                        new Printed("Example", List.of("bng", "opt-out"), false));
+                        new Printed("Example", List.of("bng", "opt-out"), false),
+                        new Printed("Example", List.of("pool", "delete"), false));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Remedy.nexus(subcommand)",
+                "Remedy.nexus(isGroup ? \"group show\" : \"pool show\")",
+                "Remedy.nexus(\"pool \" + action)",
+                "names.map(Remedy::nexus)",
+                "\"Run `nexus \" + subcommand",
+                "\"Run `nexus %s`.\".formatted(subcommand)",
+                "LOG.warn(\"Run nexus {}\", subcommand)"
+            })
+    void scan_findsAComputedSubcommand(String source) {
+        assertThat(PrintedCommands.computedInSource("Example", source)).containsExactly("Example");
     }
 
     private static Set<String> scenarios() throws IOException {

@@ -18,12 +18,14 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /** Follows the advice about the sessions of BNGs that use RADIUS or send their session tables. */
@@ -37,12 +39,24 @@ final class BngAdviceIntegrationTest extends AdviceScenarios {
     private final Map<String, String> alertsThatMustEnd = new HashMap<>();
     private ManagedChannel channel;
     private SyncServiceBlockingStub api;
+    private SyncServiceBlockingStub townApi;
 
     /** {@code NexusClient} sends an API key only over TLS. */
     @BeforeAll
-    void connect() {
+    void connect() throws IOException {
         channel = ManagedChannelBuilder.forTarget(node.grpc()).usePlaintext().build();
         api = SyncServiceGrpc.newBlockingStub(channel);
+        removePoolFromTheScopeOfABng();
+    }
+
+    /** The alert about this needs a minute, of which the other tests use a part. */
+    private void removePoolFromTheScopeOfABng() throws IOException {
+        nexus.ok("nexus pool create kept --cidr=10.253.0.0/24 --ttl=1h");
+        nexus.ok("nexus pool create dropped --cidr=10.254.0.0/24 --ttl=1h");
+        nexus.ok("nexus group create town kept dropped");
+        townApi = withNewKey("town", "town");
+        sendTable(townApi, "town-bng", "dropped", "10.254.0.8");
+        nexus.ok("nexus group update town kept");
     }
 
     @AfterAll
@@ -50,10 +64,10 @@ final class BngAdviceIntegrationTest extends AdviceScenarios {
         channel.shutdownNow();
     }
 
-    /** Alerts follow a survey that runs every five seconds, so the scenarios share one wait. The map has each kind's subject. */
+    /** Alerts follow a survey that runs every five seconds, so the scenarios share one wait. The map has each subject's kind. */
     @AfterAll
     void alertsHaveEnded() {
-        alertsThatMustEnd.forEach(this::awaitNoAlert);
+        alertsThatMustEnd.forEach((subject, kind) -> awaitNoAlert(kind, subject));
     }
 
     @Override
@@ -94,7 +108,7 @@ final class BngAdviceIntegrationTest extends AdviceScenarios {
         assertThat(disconnect(alert)).contains("second").doesNotContain("holder");
         report("Stop", "second", LOOPBACK_BNG, address);
 
-        alertsThatMustEnd.put("ADDRESS_CONFLICT", address);
+        alertsThatMustEnd.put(address, "ADDRESS_CONFLICT");
         assertThat(nexus.ok("nexus lookup holder")).contains(address);
     }
 
@@ -111,7 +125,7 @@ final class BngAdviceIntegrationTest extends AdviceScenarios {
 
         nexus.follow(alert, "release");
 
-        alertsThatMustEnd.put("BNG_FAILOVER_BLOCKED", "failed");
+        alertsThatMustEnd.put("failed", "BNG_FAILOVER_BLOCKED");
         assertThat(login("ann@failover.example", "standby")).contains("reply:Framed-IP-Address", net + "0");
         assertThat(login("bob@failover.example", "standby")).contains("reply:Framed-IP-Address", net + "1");
     }
@@ -128,7 +142,7 @@ final class BngAdviceIntegrationTest extends AdviceScenarios {
         nexus.follow(alert, "bng request-table");
         sendTable(api, "edge", "unplaced", net + "8", net + "9");
 
-        alertsThatMustEnd.put("BNG_SESSIONS_UNPROTECTED", "edge");
+        alertsThatMustEnd.put("edge", "BNG_SESSIONS_UNPROTECTED");
         nexus.ok("nexus lookup user-" + net + "9");
 
         nexus.follow(nexus.refused("nexus bng sync edge -- true"), "bng request-table");
@@ -140,19 +154,10 @@ final class BngAdviceIntegrationTest extends AdviceScenarios {
     @FollowsAdvice("SyncAlerts: pool resume")
     void bngThatChangedItsKey_isWaived() throws Exception {
         String net = createPool("rekeyed", "/24 --ttl=1h");
-        String key = nexus.ok("nexus key create narrow --role=bng --pool=rekeyed")
-                .lines()
-                .findFirst()
-                .orElseThrow();
-        Metadata credential = new Metadata();
-        credential.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + key);
+        SyncServiceBlockingStub narrowApi = withNewKey("narrow", "rekeyed");
         nexus.ok("nexus allocate user-%1$s8 --ip=%1$s8 --pool=rekeyed --bng=core".formatted(net));
         nexus.ok("nexus allocate ended --pool=rekeyed --bng=core");
-        sendTable(
-                api.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(credential)),
-                "core",
-                "rekeyed",
-                net + "8");
+        sendTable(narrowApi, "core", "rekeyed", net + "8");
         awaitAlert("BNG_DUPLICATE_ID", "core");
 
         String advice = nexus.alerts().stream()
@@ -162,9 +167,62 @@ final class BngAdviceIntegrationTest extends AdviceScenarios {
                 .getAdvice();
         nexus.follow(advice, "pool resume", "POOL", "rekeyed", "BNG", "core");
 
-        alertsThatMustEnd.put("BNG_DUPLICATE_ID", "core");
+        alertsThatMustEnd.put("core", "BNG_DUPLICATE_ID");
         assertThat(nexus.ok("nexus lookup user-" + net + "8")).contains("rekeyed");
         allocate("rekeyed", "newcomer");
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    @FollowsAdvice("SyncAlerts: release")
+    void poolThatLeftTheScopeOfABng_isReleasedWithoutItsOtherPool() throws Exception {
+        SyncGatewayRequest call = SyncGatewayRequest.newBuilder()
+                .setGatewayId("town-bng")
+                .setProcessId("process")
+                .build();
+        String alert = await().atMost(TIMEOUT.multipliedBy(2))
+                .pollInterval(Duration.ofSeconds(1))
+                .until(
+                        () -> {
+                            townApi.syncGateway(call);
+                            return nexus.alert("BNG_SESSIONS_UNPROTECTED", "town-bng");
+                        },
+                        commands -> !commands.isEmpty());
+        nexus.ok("nexus allocate staying --pool=kept --bng=town-bng");
+
+        nexus.follow(alert, "release");
+
+        alertsThatMustEnd.put("town-bng", "BNG_SESSIONS_UNPROTECTED");
+        nexus.refused("nexus lookup user-10.254.0.8");
+        assertThat(nexus.ok("nexus lookup staying")).contains("10.253.0.");
+    }
+
+    @Test
+    @FollowsAdvice({"PoolDeleteCommand: disconnect", "PoolDeleteCommand: release", "PoolDeleteCommand: pool delete"})
+    void drainingPool_isEmptiedAndDeleted() throws Exception {
+        String address = createPool("retired", "/24 --ttl=1h") + "100";
+        report("Start", "last", LOOPBACK_BNG, address);
+        allocate("retired", "unused");
+        nexus.ok("nexus pool update retired --drain");
+        String steps = nexus.refused("nexus pool delete retired");
+
+        assertThat(disconnect(steps)).contains("last");
+        report("Stop", "last", LOOPBACK_BNG, address);
+        assertThat(nexus.follow(steps, "allocations")).contains("unused");
+        nexus.follow(steps, "release", "SUBSCRIBER", "unused");
+        nexus.follow(steps, "pool delete");
+
+        assertThat(nexus.ok("nexus pool list")).doesNotContain("retired");
+    }
+
+    private SyncServiceBlockingStub withNewKey(String name, String poolOrGroup) throws IOException {
+        String key = nexus.ok("nexus key create " + name + " --role=bng --pool=" + poolOrGroup)
+                .lines()
+                .findFirst()
+                .orElseThrow();
+        Metadata credential = new Metadata();
+        credential.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + key);
+        return api.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(credential));
     }
 
     /** Follows the advice while the BNG on loopback listens, and returns the octets of the Disconnect-Request as text. */

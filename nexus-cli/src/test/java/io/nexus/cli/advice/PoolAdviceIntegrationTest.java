@@ -7,6 +7,7 @@ import io.nexus.cli.NexusCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
@@ -32,6 +33,12 @@ final class PoolAdviceIntegrationTest extends AdviceScenarios {
         nexus.ok("nexus pool create tables --cidr=10.254.0.0/24 --ttl=1h");
         startSession("listed", "table-bng", "10.254.0.7");
         nexus.ok("nexus bng sync table-bng --pool=tables --apply --complete --every=10s -- echo 10.254.0.7");
+    }
+
+    @BeforeAll
+    void createGroupToShow() throws IOException {
+        createPool("shown-member", "/24");
+        nexus.ok("nexus group create shown shown-member");
     }
 
     @ParameterizedTest
@@ -62,6 +69,18 @@ final class PoolAdviceIntegrationTest extends AdviceScenarios {
         assertThat(nexus.post("radius/access", Map.of("User-Name", "ann@first.example", "NAS-Identifier", "first")))
                 .contains("100.64.");
         assertThat(nexus.ok("nexus key list")).contains("first");
+    }
+
+    @Test
+    @FollowsAdvice({"RecordType: subscriber set", "RecordType: session set", "RecordType: device set"})
+    void emptyListsOfRecords_leadToAFirstRecord() throws Exception {
+        for (String type : List.of("subscriber", "session", "device")) {
+            String list = "nexus " + type + " list --prefix=first";
+
+            nexus.follow(nexus.ok(list), type + " set", "ID", "first-record");
+
+            assertThat(nexus.ok(list)).contains("first-record");
+        }
     }
 
     @Test

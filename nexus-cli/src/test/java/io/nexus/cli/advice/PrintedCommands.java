@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -18,7 +19,9 @@ final class PrintedCommands {
     private static final Pattern LITERAL_OR_PARENTHESIS = Pattern.compile("\"(?:[^\"\\\\]|\\\\.)*+\"|[()]");
     private static final Pattern HELP_ANNOTATION = Pattern.compile("@(Command|Option|Parameters)\\(");
     private static final Pattern COMMAND = Pattern.compile(
-            "([Rr]un )?(?:[`\"] *nexus |Remedy\\.nexus\\((?:[^\"()]*\\? )?\")([a-z][^`\"]*)(` again|[`\"])");
+            "([Rr]un )?(?:[`\":] *nexus |Remedy\\.nexus\\(\")([a-z][^`\"]*)(` again|[`\"])");
+    private static final Pattern COMPUTED_SUBCOMMAND = Pattern.compile(
+            "[`\" ]nexus (?:\"|%|\\{})|Remedy(?:::|\\.)nexus\\b(?!\\(\"[a-z][a-z -]*\"\\))");
     private static final CommandLine NEXUS = NexusCommand.commandLine(new String[] {"help"});
 
     /**
@@ -39,12 +42,21 @@ final class PrintedCommands {
     private PrintedCommands() {}
 
     static List<Printed> inTree(Path root) throws IOException {
-        List<Printed> all = new ArrayList<>();
+        return scan(root, PrintedCommands::inSource);
+    }
+
+    /** Returns the class name for each place that computes the word after {@code nexus}, which the scan cannot read. */
+    static List<String> computedInTree(Path root) throws IOException {
+        return scan(root, PrintedCommands::computedInSource);
+    }
+
+    private static <T> List<T> scan(Path root, BiFunction<String, String, List<T>> finder) throws IOException {
+        List<T> all = new ArrayList<>();
         for (String module : MODULES) {
             try (Stream<Path> files = Files.walk(root.resolve(module))) {
                 for (Path file : files.filter(path -> path.toString().matches(".*/src/main/java/.*\\.java"))
                         .toList()) {
-                    all.addAll(inSource(file.getFileName().toString().replace(".java", ""), Files.readString(file)));
+                    all.addAll(finder.apply(file.getFileName().toString().replace(".java", ""), Files.readString(file)));
                 }
             }
         }
@@ -52,14 +64,26 @@ final class PrintedCommands {
     }
 
     static List<Printed> inSource(String className, String source) {
-        String code = withoutHelp(COMMENT.matcher(source).replaceAll("")).replaceAll("\"\\s+\\+ \"", "");
-        return COMMAND.matcher(code)
+        return COMMAND.matcher(messagesOf(source))
                 .results()
                 .map(found -> new Printed(
                         className,
                         List.of(found.group(2).strip().split(" ", -1)),
                         found.group(1) != null && found.group(3).equals("`")))
                 .toList();
+    }
+
+    static List<String> computedInSource(String className, String source) {
+        return COMPUTED_SUBCOMMAND
+                .matcher(messagesOf(source))
+                .results()
+                .map(found -> className)
+                .toList();
+    }
+
+    /** Removes comments and help texts, and joins adjacent literals. */
+    private static String messagesOf(String source) {
+        return withoutHelp(COMMENT.matcher(source).replaceAll("")).replaceAll("\"\\s+\\+ \"", "");
     }
 
     private static String withoutHelp(String source) {

@@ -193,8 +193,7 @@ final class RecordSubcommands {
                 return 0;
             }
             if (items.isEmpty()) {
-                server.print("No " + type().name() + " records were found. Create one with `nexus " + type().name()
-                        + " set ID`.");
+                server.print("No " + type().name() + " records were found. Create one with `" + type().setCommand() + "`.");
             } else {
                 server.show(table(items));
                 if (Boolean.TRUE.equals(response.getField(field(response, "more")))) {

@@ -17,12 +17,14 @@ import java.util.concurrent.CompletableFuture;
  * Describes one kind of record and its client calls for the generic record subcommands.
  *
  * @param name the name of the kind in commands and output
+ * @param setCommand the command that creates a record
  * @param empty a record with no fields set
  * @param columns the fields that a list shows besides the id and the update time
  * @param get reads a record by id
  */
 record RecordType<R extends Message>(
         String name,
+        String setCommand,
         R empty,
         List<String> columns,
         Read<String, R> get,
@@ -32,6 +34,7 @@ record RecordType<R extends Message>(
 
     static final RecordType<SubscriberConfig> SUBSCRIBER = new RecordType<>(
             "subscriber",
+            "nexus subscriber set ID",
             SubscriberConfig.getDefaultInstance(),
             List.of("name", "service_plan", "isp_id", "circuit_id", "status"),
             NexusRecords::getSubscriber,
@@ -41,6 +44,7 @@ record RecordType<R extends Message>(
 
     static final RecordType<SubscriberSession> SESSION = new RecordType<>(
             "session",
+            "nexus session set ID",
             SubscriberSession.getDefaultInstance(),
             List.of("bng_id", "ip", "mac", "state"),
             NexusRecords::getSession,
@@ -50,6 +54,7 @@ record RecordType<R extends Message>(
 
     static final RecordType<Device> DEVICE = new RecordType<>(
             "device",
+            "nexus device set ID",
             Device.getDefaultInstance(),
             List.of("serial", "mac", "model", "site", "firmware", "state"),
             NexusRecords::getDevice,

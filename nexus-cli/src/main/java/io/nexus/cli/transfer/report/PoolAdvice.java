@@ -143,12 +143,11 @@ public final class PoolAdvice {
         return mark == null || mark.isStated() ? "" : mark.name();
     }
 
-    private static Stream<List<String>> groupCommands(PoolChanges changes) {
+    private static Stream<String> groupCommands(PoolChanges changes) {
         return changes.groups().stream()
-                .map(group -> Stream.concat(
-                                Stream.of("group", group.isNew() ? "create" : "update", group.id()),
-                                group.pools().stream())
-                        .toList());
+                .map(group -> (group.isNew() ? "nexus group create " : "nexus group update ")
+                        + ShellWords.join(Stream.concat(Stream.of(group.id()), group.pools().stream())
+                                .toList()));
     }
 
     /** Returns warnings about the gateways and withheld addresses of the file that Nexus may allocate, with the remedy. */
@@ -171,7 +170,7 @@ public final class PoolAdvice {
             lines.add("Warning: Nexus may allocate " + Plurals.count(count, "address", "addresses")
                     + " that the file marks as declined, abandoned or disabled.");
         }
-        List<List<String>> commands = new ArrayList<>();
+        List<String> commands = new ArrayList<>();
         List<String> overfull = new ArrayList<>();
         for (KnownPool pool : file.directory().all()) {
             List<String> options = protectingOptions(
@@ -180,8 +179,9 @@ public final class PoolAdvice {
                     withheld.getOrDefault(pool.id(), Collections.emptyNavigableSet()),
                     overfull);
             if (!options.isEmpty()) {
-                commands.add(Stream.concat(Stream.of("pool", "update", pool.id()), options.stream())
-                        .toList());
+                commands.add("nexus pool update "
+                        + ShellWords.join(Stream.concat(Stream.of(pool.id()), options.stream())
+                                .toList()));
             }
         }
         if (!commands.isEmpty()) {
@@ -223,14 +223,12 @@ public final class PoolAdvice {
         return options;
     }
 
-    private String line(List<String> arguments) {
-        List<String> words = new ArrayList<>(arguments);
-        words.addAll(connection);
-        return "  nexus " + ShellWords.join(words);
+    private String line(String command) {
+        return "  " + command + (connection.isEmpty() ? "" : " " + ShellWords.join(connection));
     }
 
-    private void addCommands(List<String> lines, List<List<String>> commands) {
-        commands.stream().limit(COMMANDS_MAX).forEach(arguments -> lines.add(line(arguments)));
+    private void addCommands(List<String> lines, List<String> commands) {
+        commands.stream().limit(COMMANDS_MAX).forEach(command -> lines.add(line(command)));
         if (commands.size() > COMMANDS_MAX) {
             lines.add("Run these, and then the import again for the other "
                     + Plurals.count(commands.size() - COMMANDS_MAX, "command") + ".");

@@ -91,12 +91,12 @@ final class PoolProposalTest {
 
     private List<String> commands() {
         return create().pools().stream()
-                .map(pool -> String.join(" ", command(pool)).substring("pool create ".length()))
+                .map(pool -> command(pool).substring("pool create ".length()))
                 .toList();
     }
 
-    private static List<String> command(PoolSpec pool) {
-        return PoolSuggestions.command(pool.toBuilder().clearMetadata().build());
+    private static String command(PoolSpec pool) {
+        return PoolSuggestions.command(pool.toBuilder().clearMetadata().build()).substring("nexus ".length());
     }
 
     private Set<String> allocatable(int count) {
@@ -140,7 +140,7 @@ final class PoolProposalTest {
                 """);
 
         assertThat(PoolProposal.of(file).pools())
-                .map(pool -> String.join(" ", command(pool)))
+                .map(pool -> command(pool))
                 .containsExactly(
                         "pool create pool-10-0-1-0 --cidr 10.0.1.0/24 --range 10.0.1.0-10.0.1.0 --on-request 10.0.1.0 --ttl 3600",
                         "pool create pool-2001-db8-5 --cidr 2001:db8:5::/127 --range 2001:db8:5::-2001:db8:5::1 --on-request 2001:db8:5::/127 --prefix-length 128 --ttl 3600");

@@ -1,7 +1,6 @@
 package io.nexus.server.radius.report;
 
 import io.nexus.api.v1.RadiusUncoveredRange;
-import io.nexus.cluster.common.ShellWords;
 import io.nexus.cluster.peer.v1.NodeCounters;
 import io.nexus.cluster.peer.v1.UncoveredBlock;
 import io.nexus.server.service.directory.PoolDirectory;
@@ -105,8 +104,6 @@ final class UncoveredAddresses {
                 .toList();
         return new PoolSuggestions(
                         toCover.values().stream().flatMap(List::stream).toList(), existing, isIdTaken)
-                .commands().stream()
-                        .map(words -> "nexus " + ShellWords.join(words))
-                        .toList();
+                .commands();
     }
 }

@@ -66,9 +66,7 @@ record ExhaustionExplainer(ToLongFunction<String> silentLeasesByPool) {
             }
         }
         if (waits.size() > WAITS_MAX) {
-            message.append(" `nexus ")
-                    .append(isGroup ? "group" : "pool")
-                    .append(" show ")
+            message.append(isGroup ? " `nexus group show " : " `nexus pool show ")
                     .append(id)
                     .append("` lists further waits.");
         }

@@ -11,7 +11,7 @@ final class Remedies {
     /** Returns the refusal with its advice and remedy, as far as its reason has them. */
     static Refusal addTo(Refusal refusal) {
         String pool = refusal.getPoolId();
-        String show = about(pool, Remedy.nexus(refusal.getIsGroup() ? "group show" : "pool show"));
+        String show = about(pool, refusal.getIsGroup() ? Remedy.nexus("group show") : Remedy.nexus("pool show"));
         String explain =
                 about(refusal.getSubscriberId(), Remedy.nexus("explain").option("--by-subscriber"));
         return switch (refusal.getReason()) {

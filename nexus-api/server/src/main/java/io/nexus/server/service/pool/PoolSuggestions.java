@@ -1,6 +1,7 @@
 package io.nexus.server.service.pool;
 
 import io.nexus.api.v1.PoolSpec;
+import io.nexus.cluster.common.ShellWords;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.Prefix;
@@ -78,14 +79,14 @@ public final class PoolSuggestions {
         bySpace.forEach(this::suggest);
     }
 
-    /** Returns the arguments of one {@code nexus pool create} for each pool. */
-    public List<List<String>> commands() {
+    /** Returns one {@code nexus pool create} for each pool. */
+    public List<String> commands() {
         return pools.stream().map(PoolSuggestions::command).toList();
     }
 
-    /** Returns the arguments of the {@code nexus pool create} that creates a proposed pool. */
-    public static List<String> command(PoolSpec pool) {
-        List<String> words = new ArrayList<>(List.of("pool", "create", pool.getId()));
+    /** Returns the {@code nexus pool create} that creates a proposed pool. */
+    public static String command(PoolSpec pool) {
+        List<String> words = new ArrayList<>(List.of(pool.getId()));
         addOption(words, "--cidr", pool.getCidr());
         addOption(words, "--range", pool.getRange());
         if (pool.getAllAddresses()) {
@@ -105,7 +106,7 @@ public final class PoolSuggestions {
             addOption(words, "--ttl", Long.toString(pool.getDefaultTtlSeconds()));
         }
         new TreeMap<>(pool.getMetadataMap()).forEach((key, value) -> addOption(words, "--meta", key + "=" + value));
-        return words;
+        return "nexus pool create " + ShellWords.join(words);
     }
 
     private static void addOption(List<String> words, String option, String value) {
