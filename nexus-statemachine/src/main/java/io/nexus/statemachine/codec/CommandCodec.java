@@ -66,6 +66,8 @@ public final class CommandCodec {
     private static final int FORGET_HISTORY = 11;
     private static final int RESERVE = 12;
     private static final int UNRESERVE = 13;
+    private static final int RESERVE_MANAGED = 230;
+    private static final int UNRESERVE_MANAGED = 231;
     private static final int FINISH_RELEASE = 18;
     private static final int DRY_RUN = 19;
     private static final int FOUND_CLUSTER = 33;
@@ -171,11 +173,13 @@ public final class CommandCodec {
         } else if (command instanceof Decline decline) {
             ReleaseCodec.write(writer, decline);
         } else if (command instanceof Reserve reserve) {
-            PrefixCodec.write(writer.u8(RESERVE).vint31(reserve.instance()), reserve.prefix());
+            writer.u8(reserve.managedByFile() ? RESERVE_MANAGED : RESERVE);
+            PrefixCodec.write(writer.vint31(reserve.instance()), reserve.prefix());
             writer.u8(reserve.claimant().kind().ordinal())
                     .string(reserve.claimant().name());
         } else if (command instanceof Unreserve unreserve) {
-            PrefixCodec.write(writer.u8(UNRESERVE).vint31(unreserve.instance()), unreserve.prefix());
+            writer.u8(unreserve.ifManagedByFile() ? UNRESERVE_MANAGED : UNRESERVE);
+            PrefixCodec.write(writer.vint31(unreserve.instance()), unreserve.prefix());
         }
     }
 
@@ -310,8 +314,10 @@ public final class CommandCodec {
                     RenewalCodec.CONFIRM,
                     RenewalCodec.CONFIRM_ATTACHED -> RenewalCodec.read(type, reader);
             case FORGET_HISTORY -> readForget(reader);
-            case RESERVE -> new Reserve(reader.vint31(), PrefixCodec.read(reader), readClaimant(reader));
-            case UNRESERVE -> new Unreserve(reader.vint31(), PrefixCodec.read(reader));
+            case RESERVE, RESERVE_MANAGED ->
+                new Reserve(reader.vint31(), PrefixCodec.read(reader), readClaimant(reader), type == RESERVE_MANAGED);
+            case UNRESERVE, UNRESERVE_MANAGED ->
+                new Unreserve(reader.vint31(), PrefixCodec.read(reader), type == UNRESERVE_MANAGED);
             case BngReleaseCodec.EVERYTHING,
                     BngReleaseCodec.IDLE,
                     BngReleaseCodec.IDLE_PART,

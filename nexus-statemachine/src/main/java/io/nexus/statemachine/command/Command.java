@@ -211,11 +211,35 @@ public sealed interface Command {
     /**
      * Reserves a unit, so that only the claimant can get it. Also accepted if the same reservation exists. The command
      * is rejected if another subscriber holds the unit.
+     *
+     * @param managedByFile whether a pools file manages the reservation from now on, also if it exists already
      */
-    record Reserve(int instance, Prefix prefix, Claimant claimant) implements Command {}
+    record Reserve(int instance, Prefix prefix, Claimant claimant, boolean managedByFile) implements Command {
+        public Reserve(int instance, Prefix prefix, Claimant claimant) {
+            this(instance, prefix, claimant, false);
+        }
 
-    /** Ends a reservation. The unit's holder keeps its allocation. Also accepted if no reservation exists. */
-    record Unreserve(int instance, Prefix prefix) implements Command {}
+        @Override
+        public int requiredFeatureLevel() {
+            return managedByFile ? FeatureLevel.LEVEL_6 : FeatureLevel.BASE;
+        }
+    }
+
+    /**
+     * Ends a reservation. The unit's holder keeps its allocation. Also accepted if no reservation exists.
+     *
+     * @param ifManagedByFile true to change nothing unless a pools file manages the reservation
+     */
+    record Unreserve(int instance, Prefix prefix, boolean ifManagedByFile) implements Command {
+        public Unreserve(int instance, Prefix prefix) {
+            this(instance, prefix, false);
+        }
+
+        @Override
+        public int requiredFeatureLevel() {
+            return ifManagedByFile ? FeatureLevel.LEVEL_6 : FeatureLevel.BASE;
+        }
+    }
 
     /**
      * The first entry of a Raft group that disaster recovery creates to replace a lost segment or meta group. Commands

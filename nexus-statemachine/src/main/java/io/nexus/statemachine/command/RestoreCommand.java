@@ -54,6 +54,7 @@ public sealed interface RestoreCommand extends Command.Extension {
         private static final int RESERVATION_KEY_KIND = 0x12;
         private static final int PAST_RESERVATION_KEY_KIND = 0x16;
         private static final int RESERVATION_VERSION_STATIC = 3;
+        private static final int RESERVATION_VERSION_MANAGED = 4;
         private static final int ROW_VERSION_WITH_SESSIONS = 5;
         private static final int ROW_VERSION_WITH_DISPLACED = 7;
         private static final int ROW_VERSION_WITH_CLAIMS = 9;
@@ -63,21 +64,23 @@ public sealed interface RestoreCommand extends Command.Extension {
             rows = List.copyOf(rows);
         }
 
-        /** A replica of an earlier release cannot decode a block, a history note, a static address, or the later forms of a lease. */
+        /** A replica of an earlier release cannot decode a block, a history note, or the later forms of a reservation or lease. */
         @Override
         public int requiredFeatureLevel() {
             int version = 0;
             boolean hasOptIn = false;
             boolean hasBlock = false;
             boolean hasNoteOrStatic = false;
+            boolean hasManaged = false;
             for (RowChange row : rows) {
                 byte[] key = row.key();
                 byte[] value = row.value();
                 hasOptIn |= key.length > 0 && key[0] == OPT_IN_KEY_KIND;
                 boolean isReservation =
                         key.length > 0 && (key[0] == RESERVATION_KEY_KIND || key[0] == PAST_RESERVATION_KEY_KIND);
-                boolean isStatic =
-                        isReservation && value != null && value.length > 0 && value[0] == RESERVATION_VERSION_STATIC;
+                int reservationVersion = isReservation && value != null && value.length > 0 ? value[0] : 0;
+                boolean isStatic = reservationVersion == RESERVATION_VERSION_STATIC;
+                hasManaged |= reservationVersion == RESERVATION_VERSION_MANAGED;
                 hasNoteOrStatic |= isStatic || (key.length > 0 && key[0] == HISTORY_NOTE_KEY_KIND);
                 hasBlock |= key.length > 0 && key[0] == BLOCK_KEY_KIND;
                 boolean isAllocation = key.length == ALLOCATION_KEY_BYTES && key[0] == ALLOCATION_KEY_KIND;
@@ -85,7 +88,7 @@ public sealed interface RestoreCommand extends Command.Extension {
                     version = Math.max(version, value[0]);
                 }
             }
-            if (version >= ROW_VERSION_WITH_CHOICE) {
+            if (hasManaged || version >= ROW_VERSION_WITH_CHOICE) {
                 return FeatureLevel.LEVEL_6;
             }
             if (hasOptIn) {

@@ -218,8 +218,10 @@ public final class RandomModel {
                 new Command.Confirm(
                         count(), identity(), maybe(this::prefix), maybe(this::allocType), number(), attachment());
             case 17 -> new Command.UpdatePool(count(), count(), poolSpec());
-            case 15 -> new Command.Reserve(count(), prefix(), new Claimant(oneOf(Claimant.Kind.values()), text()));
-            case 16 -> new Command.Unreserve(count(), prefix());
+            case 15 ->
+                new Command.Reserve(
+                        count(), prefix(), new Claimant(oneOf(Claimant.Kind.values()), text()), random.nextBoolean());
+            case 16 -> new Command.Unreserve(count(), prefix(), random.nextBoolean());
             case 14 -> new Command.ForgetHistory(3, new long[] {1, count()}, new long[] {number(), number()});
             case 13 -> new Command.Decline(count(), identity(), maybe(this::prefix), generation(), text());
             case 18 -> new Command.IssueToken(text(), number());

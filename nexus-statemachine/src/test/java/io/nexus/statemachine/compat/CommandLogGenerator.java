@@ -35,6 +35,7 @@ public final class CommandLogGenerator {
         SuspectScenarios.logs().forEach(logs::add);
         WithholdingScenarios.logs().forEach(logs::add);
         StaticScenarios.logs().forEach(logs::add);
+        ManagedReservationScenarios.logs().forEach(logs::add);
         LearningScenarios.logs().forEach(logs::add);
         RestoreScenarios.logs().forEach(logs::add);
         SimilarLineScenarios.logs().forEach(logs::add);

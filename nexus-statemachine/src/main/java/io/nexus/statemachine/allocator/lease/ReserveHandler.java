@@ -44,9 +44,29 @@ public final class ReserveHandler {
         if (rejection != null || pool == null) {
             return rejection == null ? Rejections.unknownPool(command.instance()) : rejection;
         }
-        return pool.plan().isWithheld(pool.plan().unit(command.prefix()).orElseThrow())
+        long unit = pool.plan().unit(command.prefix()).orElseThrow();
+        if (updateFileMark(command, pool, unit)) {
+            return Accepted.of(true, pool.entry());
+        }
+        ReservationRow row = transaction.statics().newRow(command.claimant(), origin);
+        return pool.plan().isWithheld(unit)
                 ? Rejections.withheld(pool, command.prefix())
-                : add(command.prefix(), pool, transaction.statics().newRow(command.claimant(), origin), false);
+                : add(command.prefix(), pool, row.withManagedByFile(command.managedByFile()), false);
+    }
+
+    /**
+     * Records whether a pools file manages the claimant's existing reservation, and returns true if that has changed. The
+     * reservation itself continues, so it keeps its start time and the pool may be withholding its address.
+     */
+    private boolean updateFileMark(Reserve command, PoolState pool, long unit) {
+        ReservationRow row = command.claimant().equals(pool.reservations().claimantOf(unit))
+                ? transaction.pools().reservation(pool, unit)
+                : null;
+        if (row == null || row.origin() != null || row.managedByFile() == command.managedByFile()) {
+            return false;
+        }
+        transaction.pools().put(pool, unit, row.withManagedByFile(command.managedByFile()));
+        return true;
     }
 
     /**
@@ -121,12 +141,17 @@ public final class ReserveHandler {
         }
         long unit = pool.plan().unit(command.prefix()).orElseThrow();
         Claimant claimant = pool.reservations().claimantOf(unit);
-        if (claimant == null) {
+        if (claimant == null || (command.ifManagedByFile() && !isManagedByFile(pool, unit))) {
             return Accepted.of(false, pool.entry());
         }
         transaction.unreserve(pool, unit);
         quarantine(transaction.unit(pool, unit), claimant);
         return Accepted.of(true, pool.entry());
+    }
+
+    private boolean isManagedByFile(PoolState pool, long unit) {
+        ReservationRow row = transaction.pools().reservation(pool, unit);
+        return row != null && row.managedByFile();
     }
 
     /**

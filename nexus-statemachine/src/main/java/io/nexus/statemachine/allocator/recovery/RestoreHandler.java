@@ -241,8 +241,12 @@ public final class RestoreHandler {
         long since = existing != null || transaction.history().isUnreservedSince(pool, unit, row.sinceMillis())
                 ? now
                 : row.sinceMillis();
-        ReservationRow restored =
-                new ReservationRow(row.claimant(), Math.min(since, now), row.origin(), Math.min(row.usedMillis(), now));
+        ReservationRow restored = new ReservationRow(
+                row.claimant(),
+                Math.min(since, now),
+                row.origin(),
+                Math.min(row.usedMillis(), now),
+                row.managedByFile());
         boolean isRefused =
                 !write || reserveHandler.restore(pool.plan().prefix(unit), pool, restored) instanceof Rejected;
         return isRefused ? new Conflict(Why.RESERVED, existing == null ? "" : existing.toString()) : null;

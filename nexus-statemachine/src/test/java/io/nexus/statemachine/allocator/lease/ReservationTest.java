@@ -181,4 +181,24 @@ class ReservationTest {
         assertThat(segment.allocation(exactly(1, "b", address("10.0.0.3"))).prefix())
                 .isEqualTo(address("10.0.0.3"));
     }
+
+    @Test
+    void conditionalUnreserve_endsOnlyWhatAFileHasReservedLast() {
+        Claimant vip = Claimant.subscriber("vip");
+        Command.Reserve byFile = new Command.Reserve(1, STATIC, vip, true);
+        Command.Unreserve prune = new Command.Unreserve(1, STATIC, true);
+        segment.accepted(byFile);
+        assertThat(segment.accepted(byFile).changed()).isFalse();
+
+        assertThat(segment.accepted(reserve(STATIC, vip)).changed()).isTrue();
+        assertThat(segment.accepted(prune).changed()).isFalse();
+        segment.rejected(exactly(1, "a", STATIC), Reason.ADDRESS_RESERVED);
+
+        assertThat(segment.accepted(byFile).changed()).isTrue();
+        segment.rejected(reserve(STATIC, Claimant.subscriber("other")), Reason.ADDRESS_RESERVED);
+        segment.restart();
+        assertThat(segment.pastReservations()).isEmpty();
+        assertThat(segment.accepted(prune).changed()).isTrue();
+        segment.accepted(exactly(1, "a", STATIC));
+    }
 }

@@ -262,4 +262,17 @@ class RestoreTest {
         target.rejected(exactly(1, "anna", address), Reason.ADDRESS_RESERVED);
         target.allocation(exactly(1, "otto", address));
     }
+
+    @Test
+    void reservationOfAFile_keepsItsMark_andItsRowNeedsLevel6() {
+        Prefix address = TestSegment.address("10.0.0.5");
+        source.accepted(new Command.Reserve(1, address, Claimant.subscriber("anna"), true));
+        Backed backed = backed();
+
+        assertThat(new RestoreRows(1, 7, 0, 1, backed.holdings(1), Stage.FILLING).requiredFeatureLevel())
+                .isEqualTo(FeatureLevel.LEVEL_6);
+        assertThat(backed.into(target, 7)).isEmpty();
+        assertThat(target.accepted(new Command.Unreserve(1, address, true)).changed())
+                .isTrue();
+    }
 }
