@@ -27,7 +27,9 @@ enum ObjectKind {
             ReserveRequest.getDefaultInstance(),
             Map.of(
                     "static_origin",
-                    "is for addresses that the AAA server moves, and a file would undo those moves; remove the field")),
+                    "is for addresses that the AAA server moves, and a file would undo those moves; remove the field",
+                    "managed_by_file",
+                    "is set by `nexus apply` itself; remove the field")),
     GROUP("group", "groups", CreateGroupRequest.getDefaultInstance(), Map.of()),
     ISP("ISP", "isps", Isp.getDefaultInstance(), Map.of("revision", "is counted by Nexus; remove the field"));
 

@@ -50,7 +50,10 @@ public final class ExportWriter {
         POOL(Columns.ofPools()),
         BLOCK(Columns.ofBlocks()),
         ALLOCATION(Columns.ofAllocations()),
-        RESERVATION(ReserveRequest.getDescriptor().getFields());
+        /** Omits the mark of a pools file, because an import must not make a reservation that {@code --prune} may remove. */
+        RESERVATION(ReserveRequest.getDescriptor().getFields().stream()
+                .filter(field -> field.getNumber() != ReserveRequest.MANAGED_BY_FILE_FIELD_NUMBER)
+                .toList());
 
         @SuppressWarnings("ImmutableEnumChecker") // The list is unmodifiable.
         private final List<FieldDescriptor> fields;

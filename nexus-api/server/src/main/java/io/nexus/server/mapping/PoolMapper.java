@@ -41,7 +41,8 @@ public final class PoolMapper {
                 request.getMac(),
                 request.getDuid(),
                 request.getIaid(),
-                request.getStaticOrigin());
+                request.getStaticOrigin(),
+                request.getManagedByFile());
     }
 
     public static Pool pool(PoolView view) {
@@ -113,6 +114,7 @@ public final class PoolMapper {
                 .setKind(reservation.claimant().kind().name())
                 .setName(reservation.claimant().shownName())
                 .setStaticOrigin(StaticOrigin.text(reservation.origin()))
+                .setManagedByFile(reservation.managedByFile())
                 .build();
     }
 

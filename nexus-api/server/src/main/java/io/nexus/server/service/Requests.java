@@ -15,9 +15,17 @@ public final class Requests {
      * Reserves an address or prefix for one claimant, named by exactly one of subscriber, MAC address and DUID.
      *
      * @param iaid applies only together with the DUID
+     * @param managedByFile true if a pools file manages the reservation
      */
     public record Reserve(
-            String poolId, String ip, String subscriber, String mac, String duid, int iaid, String staticOrigin) {}
+            String poolId,
+            String ip,
+            String subscriber,
+            String mac,
+            String duid,
+            int iaid,
+            String staticOrigin,
+            boolean managedByFile) {}
 
     /**
      * An update of a pool.

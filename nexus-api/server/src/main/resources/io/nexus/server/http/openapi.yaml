@@ -879,11 +879,15 @@ paths:
       parameters:
         - $ref: '#/components/parameters/Id'
         - $ref: '#/components/parameters/Ip'
+        - name: if_managed_by_file
+          in: query
+          schema: {type: boolean}
+          description: Changes nothing unless the reservation has managed_by_file. Needs feature level 6.
         - $ref: '#/components/parameters/RequestId'
         - $ref: '#/components/parameters/RetryAge'
       responses:
         '204':
-          description: The address is no longer reserved.
+          description: The address is no longer reserved, unless if_managed_by_file has kept the reservation.
         '400': {$ref: '#/components/responses/InvalidRequest'}
         '401': {$ref: '#/components/responses/Unauthenticated'}
         '403': {$ref: '#/components/responses/Forbidden'}
@@ -4232,7 +4236,7 @@ components:
 
     Reservation:
       type: object
-      required: [ip, prefix_length, kind, name, static_origin]
+      required: [ip, prefix_length, kind, name, static_origin, managed_by_file]
       properties:
         ip: {type: string, description: 'The address, or the base address of the prefix, without a length.'}
         prefix_length: {type: integer, description: '32 for an IPv4 address, the delegated length for IPv6.'}
@@ -4241,6 +4245,9 @@ components:
           type: string
           description: 'The subscriber id, DUID/IAID with the DUID in hex, or the MAC address with colons.'
         static_origin: {type: string, description: 'For a static address: reply, file or file_allocation.'}
+        managed_by_file:
+          type: boolean
+          description: 'True if a pools file manages it, so that `nexus apply --prune` may remove it.'
 
     Block:
       type: object
@@ -4338,6 +4345,11 @@ components:
         duid: {type: string, description: 'Reserve for this DHCPv6 client identifier, in hex.'}
         iaid: {type: integer, description: The DHCPv6 identity association; ignored without duid.}
         static_origin: {type: string, description: 'Makes it a static address: reply, file or file_allocation.'}
+        managed_by_file:
+          type: boolean
+          description: >-
+            Lets `nexus apply --prune` remove the reservation; a request without it clears the mark. Ignored below
+            feature level 6.
 
     ReservedTimeV1:
       type: object

@@ -52,4 +52,21 @@ final class UnfinalizedUpgradeHttpTest {
         assertThat(http.allocate("bob", "p", AT_BNG).status()).isEqualTo(201);
         assertThat(http.delete(ANN).status()).isEqualTo(204);
     }
+
+    @Test
+    void markOfAPoolsFile_isIgnoredBelowLevel6_andRecordedFromThen() {
+        String path = "/api/v1/pools/p/reservations";
+        String body = "{\"ip\":\"10.0.0.9\",\"subscriber_id\":\"bob\",\"managed_by_file\":true}";
+        String prune = path + "/10.0.0.9?if_managed_by_file=true";
+        http.cluster.router.featureLevel(FeatureLevel.LEVEL_5);
+        assertThat(http.post(path, body).text("managed_by_file")).isEqualTo("false");
+        assertThat(http.post(path, body).status()).isEqualTo(200);
+
+        http.cluster.router.featureLevel(FeatureLevel.LEVEL_6);
+        assertThat(http.delete(prune).status()).isEqualTo(204);
+        assertThat(http.get(path).body()).contains("bob");
+        assertThat(http.post(path, body).text("managed_by_file")).isEqualTo("true");
+        assertThat(http.delete(prune).status()).isEqualTo(204);
+        assertThat(http.get(path).body()).doesNotContain("bob");
+    }
 }

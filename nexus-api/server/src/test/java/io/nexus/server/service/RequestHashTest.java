@@ -91,14 +91,14 @@ class RequestHashTest {
     @Test
     void reservations() {
         createPool("p", "10.0.0.0/24");
-        check(reserve(new Requests.Reserve("p", "10.0.0.9", "jane", "", "", 0, "")), "4cf0eb9769522a1f a0d7f8f8");
+        check(reserve(new Requests.Reserve("p", "10.0.0.9", "jane", "", "", 0, "", false)), "4cf0eb9769522a1f a0d7f8f8");
         check(
-                reserve(new Requests.Reserve("p", "10.0.0.9", "", "02-00-00-00-0A-FF", "", 0, "")),
+                reserve(new Requests.Reserve("p", "10.0.0.9", "", "02-00-00-00-0A-FF", "", 0, "", false)),
                 "4cf0eb9769522a1f 26ee3148");
         check(
-                reserve(new Requests.Reserve("p", "10.0.0.9", "", "", "00:03:00:01:02:00:00:00:0a:ff", -1, "")),
+                reserve(new Requests.Reserve("p", "10.0.0.9", "", "", "00:03:00:01:02:00:00:00:0a:ff", -1, "", false)),
                 "4cf0eb9769522a1f 4cc1c96d");
-        check(cluster.pools.unreserve("p", "10.0.0.9", ID, deadline()), "8cb5524093b8b699 1e7daaae");
+        check(cluster.pools.unreserve("p", "10.0.0.9", false, ID, deadline()), "8cb5524093b8b699 1e7daaae");
     }
 
     @Test
@@ -160,7 +160,7 @@ class RequestHashTest {
                 new Credential.Limits(List.of("q", "p"), List.of("vrf"), List.of("i"), Grants.NONE, "");
         Scope scope = Scope.of(limits, cluster.directory, cluster.catalogueDirectory.catalogueDirectory());
         CallContext limited = cluster.contexts.create(scope, LocalCluster.deadlineNanos());
-        check(cluster.pools.unreserve("p", "10.0.0.9", ID, limited), "60a81f08ad55f7f8 1e7daaae");
+        check(cluster.pools.unreserve("p", "10.0.0.9", false, ID, limited), "60a81f08ad55f7f8 1e7daaae");
         check(
                 cluster.allocations.lineLeases().remember(1, 2, new DedupCommand.Pin(List.of(3L)), limited),
                 "2c4532758dbbd39c 00000000");

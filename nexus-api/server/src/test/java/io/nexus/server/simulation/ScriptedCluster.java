@@ -193,7 +193,7 @@ final class ScriptedCluster implements AutoCloseable {
                 .map(name -> name.contains("@") ? name : name + "@" + Isp.REALM)
                 .orElse("");
         Requests.Reserve request = new Requests.Reserve(
-                pool.spec().id(), address, user, step.key("mac").orElse(""), "", 0, "");
+                pool.spec().id(), address, user, step.key("mac").orElse(""), "", 0, "", false);
         SimulatedNode node = node("n1");
         simulated.await(node.pools.reserve(request, Idempotency.NONE, node.context()));
     }

@@ -66,9 +66,9 @@ public final class UnitReader {
 
     /** An address or prefix that only the claimant may receive. */
     public record Reservation(
-            Prefix prefix, Claimant claimant, @Nullable StaticOrigin origin) {
+            Prefix prefix, Claimant claimant, @Nullable StaticOrigin origin, boolean managedByFile) {
         Reservation(Prefix prefix, ReservationRow row) {
-            this(prefix, row.claimant(), row.origin());
+            this(prefix, row.claimant(), row.origin(), row.managedByFile());
         }
     }
 

@@ -35,6 +35,7 @@ import io.nexus.statemachine.command.StaticCommand;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.Claimant;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
@@ -71,6 +72,9 @@ import org.jspecify.annotations.Nullable;
  * {@link io.nexus.cluster.error.ProblemException}.
  */
 public final class PoolService {
+    /** Enters the hash of a request only if the request has the mark, because other requests must keep their released hashes. */
+    private static final String MANAGED_BY_FILE = " managed_by_file";
+
     /** Limits the attempts of an update that conflicts with concurrent updates. */
     private static final int UPDATE_ATTEMPTS_MAX = 3;
 
@@ -444,6 +448,12 @@ public final class PoolService {
                 throw Problem.field("static_origin", "must be reply, file or file_allocation, and needs subscriber_id")
                         .exception();
             }
+            if (origin != null && request.managedByFile()) {
+                throw Problem.field("managed_by_file", "cannot be combined with static_origin")
+                        .exception();
+            }
+            // Below level 6 the reservation is made without the mark, which only keeps --prune from removing it.
+            boolean isManaged = request.managedByFile() && router.featureLevel() >= FeatureLevel.LEVEL_6;
             context.scope().requireRealmOf(request.subscriber());
             SplitFence.checkId(request.poolId(), idempotency, context);
             return commands.submitOnce(
@@ -456,25 +466,30 @@ public final class PoolService {
                                 Prefix unit = RequestValidator.unit(request.ip(), pool.spec());
                                 return origin != null
                                         ? new StaticCommand.Add(instance, unit, claimant.name(), origin)
-                                        : new Command.Reserve(instance, unit, claimant);
+                                        : new Command.Reserve(instance, unit, claimant, isManaged);
                             },
                             context,
-                            request.ip() + request.staticOrigin(),
+                            request.ip() + request.staticOrigin() + (isManaged ? MANAGED_BY_FILE : ""),
                             claimant)
                     .thenApply(result -> new Reserved(
                             new UnitReader.Reservation(
                                     RequestValidator.unit(
                                             request.ip(), result.pool().spec()),
                                     claimant,
-                                    origin),
+                                    origin,
+                                    isManaged),
                             result.accepted().changed(),
                             result.token()));
         });
     }
 
-    /** Removes the reservation of an address or prefix. Its current holder keeps the allocation. */
+    /**
+     * Removes the reservation of an address or prefix. Its current holder keeps the allocation.
+     *
+     * @param ifManagedByFile true to change nothing unless a pools file manages the reservation
+     */
     public CompletableFuture<Unreserved> unreserve(
-            String poolId, String ip, Idempotency idempotency, CallContext context) {
+            String poolId, String ip, boolean ifManagedByFile, Idempotency idempotency, CallContext context) {
         return guarded(() -> commands.submitOnce(
                         RequestValidator.pool("pool_id", poolId),
                         context.ids().of("unreserve", poolId, idempotency.requestId()),
@@ -482,9 +497,10 @@ public final class PoolService {
                         pool -> new Command.Unreserve(
                                 SplitFence.requireOpen(pool, idempotency, context)
                                         .instance(),
-                                RequestValidator.unit(ip, pool.spec())),
+                                RequestValidator.unit(ip, pool.spec()),
+                                ifManagedByFile),
                         context,
-                        ip)
+                        ip + (ifManagedByFile ? MANAGED_BY_FILE : ""))
                 .thenApply(result -> new Unreserved(result.accepted().changed(), result.token())));
     }
 

@@ -107,6 +107,7 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
                 context -> pools.unreserve(
                         request.getPoolId(),
                         request.getIp(),
+                        request.getIfManagedByFile(),
                         Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
                         context),
                 result -> PoolMapper.changed(result.changed(), result.token()));

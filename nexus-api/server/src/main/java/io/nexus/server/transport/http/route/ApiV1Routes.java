@@ -163,7 +163,12 @@ public final class ApiV1Routes {
 
     private void unreserve(Exchange exchange) {
         exchange.respond(
-                pools.unreserve(exchange.path("id"), exchange.path("ip"), exchange.idempotency(), exchange.context()),
+                pools.unreserve(
+                        exchange.path("id"),
+                        exchange.path("ip"),
+                        exchange.flag("if_managed_by_file"),
+                        exchange.idempotency(),
+                        exchange.context()),
                 done -> {
                     exchange.token(done.token());
                     exchange.empty(204);

@@ -199,7 +199,8 @@ final class RequestParser {
                 body.text("mac"),
                 body.text("duid"),
                 iaid(body),
-                body.text("static_origin"));
+                body.text("static_origin"),
+                body.flag("managed_by_file"));
     }
 
     private static <E extends Enum<E>> @Nullable E enumValue(String field, String text, Class<E> type) {
