@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The creation, update or removal of one object.
  *
- * @param write sends the change, and returns the object as the cluster has stored it, or any response for a removal
+ * @param write sends the change, and returns the object as the cluster has stored it, or the response to a removal
  */
 record Change(
         Subject subject,

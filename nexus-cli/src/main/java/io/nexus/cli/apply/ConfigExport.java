@@ -93,6 +93,7 @@ public final class ConfigExport {
         add(
                 ObjectKind.RESERVATION,
                 running.reservations(List.copyOf(running.pools.keySet())).stream()
+                        .map(RunningConfig.RunningReservation::row)
                         .filter(row -> !row.isStatic()
                                 && running.pool(row.unit().poolId())
                                         .settled()

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.NexusClientException;
 import io.nexus.api.client.ReadAt;
+import io.nexus.api.v1.ReserveResponse;
 import io.nexus.cli.apply.Change.Action;
 import io.nexus.cli.apply.Change.Difference;
 import io.nexus.cli.apply.Change.Subject;
@@ -46,6 +47,7 @@ public final class Plan {
     /** The reservations that count as differences but stay, because the run does not prune. */
     final List<Subject> toPrune = new ArrayList<>();
 
+    final ReservationMarks marks = new ReservationMarks();
     final List<String> warnings = new ArrayList<>();
     /** The objects that are written after the others of their kind, because they depend on one of those. */
     final Set<Subject> deferred = new HashSet<>();
@@ -114,6 +116,7 @@ public final class Plan {
                     .values()
                     .forEach(phase -> ParallelCalls.all(phase, change -> write(change, client)));
         }
+        marks.write(client);
     }
 
     private CompletableFuture<Boolean> write(Change change, NexusClient client) {
@@ -123,6 +126,11 @@ public final class Plan {
             }
             if (change.action() != Action.REMOVE) {
                 requireStored(change, stored);
+            } else if (stored instanceof ReserveResponse removal && !removal.getChanged()) {
+                throw new CommandException(
+                        ExitCode.REFUSED,
+                        prefix(change, "id") + "Somebody else has just reserved or removed it.\nRun the command again."
+                                + " It continues with the differences that remain.");
             }
             return applied.add(change);
         });

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -84,8 +85,16 @@ public final class PlanReport {
                 : value.toString();
     }
 
+    /** Returns the lines that the command prints last: the warnings that arose while it applied the plan, and the summary. */
+    public String result() {
+        return Stream.concat(
+                        plan.marks.warnings().stream().map(warning -> TerminalText.escape("warning: " + warning)),
+                        Stream.of(summary()))
+                .collect(Collectors.joining("\n"));
+    }
+
     /** Returns the last line, which says what has happened. */
-    public String summary() {
+    String summary() {
         if (plan.hasObstacles()) {
             return "Nothing was changed, because of the " + Plurals.count(plan.obstacles.size(), "problem")
                     + " marked with \"!\".";
@@ -119,7 +128,10 @@ public final class PlanReport {
                         .map(PlanReport::json)
                         .toList());
         report.put("to_prune", plan.toPrune.stream().map(PlanReport::json).toList());
-        report.put("warnings", plan.warnings);
+        report.put(
+                "warnings",
+                Stream.concat(plan.warnings.stream(), plan.marks.warnings().stream())
+                        .toList());
         report.put("unchanged", plan.unchanged);
         return JsonOutput.write(report);
     }

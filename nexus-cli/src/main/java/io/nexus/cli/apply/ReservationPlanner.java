@@ -6,6 +6,7 @@ import io.nexus.cli.apply.Change.Action;
 import io.nexus.cli.apply.Change.Difference;
 import io.nexus.cli.apply.Change.Subject;
 import io.nexus.cli.apply.DesiredConfig.Defined;
+import io.nexus.cli.apply.RunningConfig.RunningReservation;
 import io.nexus.cli.transfer.ImportRow.Unit;
 import io.nexus.cli.transfer.ReservedRow;
 import io.nexus.cli.transfer.ReservedRow.Claim;
@@ -17,6 +18,7 @@ import io.nexus.statemachine.allocator.index.ReservationIndex;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.PoolSpec;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,10 +53,15 @@ final class ReservationPlanner {
         wanted.keySet().forEach(address -> poolIds.add(address.poolId()));
         poolIds.retainAll(running.pools.keySet());
         ReservationPruner pruner = new ReservationPruner(plan, desired, running, wanted.keySet());
-        for (ReservedRow row : running.reservations(List.copyOf(poolIds))) {
+        Set<Unit> marked = new HashSet<>();
+        for (RunningReservation reservation : running.reservations(List.copyOf(poolIds))) {
+            ReservedRow row = reservation.row();
+            if (reservation.managedByFile()) {
+                marked.add(row.unit());
+            }
             Defined<ReservedRow> listed = wanted.get(row.unit());
             boolean isListed = listed != null && listed.value().claimant().equals(row.claimant());
-            if (isListed || !pruner.removes(row)) {
+            if (isListed || !pruner.removes(reservation)) {
                 existing.put(row.unit(), row);
                 countByPool.merge(row.unit().poolId(), 1, Integer::sum);
                 if (!row.isStatic()) {
@@ -67,12 +74,19 @@ final class ReservationPlanner {
                 .filter(address -> !isUnchanged(address))
                 .toList());
         wanted.forEach((address, reservation) -> {
+            boolean isManaged = pruner.manages(address.poolId());
+            ReserveRequest request = request(reservation.value()).toBuilder()
+                    .setManagedByFile(isManaged)
+                    .build();
             if (isUnchanged(address)) {
                 plan.unchanged++;
+                if (marked.contains(address) != isManaged) {
+                    plan.marks.add(Subject.of(reservation.value()), reservation.source(), request);
+                }
                 checkStillInEffect(address, reservation.source());
             } else {
                 checkPool(address, reservation.source());
-                planChange(reservation.value(), reservation.source(), holders.get(address));
+                planChange(reservation.value(), request, reservation.source(), holders.get(address));
             }
         });
     }
@@ -156,9 +170,8 @@ final class ReservationPlanner {
         }
     }
 
-    private void planChange(ReservedRow row, Definition source, @Nullable Allocation held) {
+    private void planChange(ReservedRow row, ReserveRequest request, Definition source, @Nullable Allocation held) {
         Subject subject = Subject.of(row);
-        ReserveRequest request = request(row);
         ReservedRow sameAddress = existing.get(row.unit());
         List<Difference> differences = sameAddress == null
                 ? Difference.between(Map.of(), ConfigExport.statedValues(row))

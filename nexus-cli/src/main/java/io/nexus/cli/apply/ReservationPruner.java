@@ -1,25 +1,28 @@
 package io.nexus.cli.apply;
 
+import java.util.TreeMap;
+import java.util.Map;
+import java.util.ArrayList;
+import io.nexus.cluster.common.Remedy;
 import io.nexus.api.v1.Allocation;
+import io.nexus.api.v1.UnreserveRequest;
 import io.nexus.cli.apply.Change.Action;
 import io.nexus.cli.apply.Change.Difference;
 import io.nexus.cli.apply.Change.Subject;
 import io.nexus.cli.apply.DesiredConfig.Defined;
+import io.nexus.cli.apply.RunningConfig.RunningReservation;
 import io.nexus.cli.transfer.ImportRow.Unit;
 import io.nexus.cli.transfer.ReservedRow;
-import io.nexus.cluster.common.Remedy;
 import io.nexus.statemachine.model.PoolSpec;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Decides what happens to the cluster's reservations that the files lack. The cluster does not record who made a reservation, so a
- * removal needs care whenever the reservation looks like the work of a billing system or an import.
+ * Decides what happens to the cluster's reservations that the files lack. It removes only those with the mark
+ * {@code managed_by_file}, because any other may be the work of a billing system, an engineer or an import. A file that began as
+ * an export has marked those too, so the plan also stops before it removes a reservation in use, or most reservations of a pool.
  */
 final class ReservationPruner {
     /** Up to this many removals from a pool are an ordinary edit, however few reservations the pool has. */
@@ -40,23 +43,27 @@ final class ReservationPruner {
     }
 
     /** Takes a reservation that the files lack, and returns whether the plan removes it. */
-    boolean removes(ReservedRow row) {
+    boolean removes(RunningReservation reservation) {
+        ReservedRow row = reservation.row();
         String poolId = row.unit().poolId();
         if (row.isStatic()
                 || !running.pool(poolId).settled().contains(row.unit().prefix())) {
             return false; // the AAA server or the shrink removes it
         }
-        boolean isManaged = isManaged(poolId);
-        if (isManaged && plan.options.prunes()) {
+        boolean isPrunable = reservation.managedByFile() && manages(poolId);
+        if (isPrunable && plan.options.prunes()) {
             removalsByPool.computeIfAbsent(poolId, id -> new ArrayList<>()).add(row);
             return true;
         }
-        (isManaged ? plan.toPrune : plan.notInFile).add(Subject.of(row));
+        (isPrunable ? plan.toPrune : plan.notInFile).add(Subject.of(row));
         return false;
     }
 
-    /** A file that only refers to a pool, or says nothing about reservations, does not claim to list all of them. */
-    private boolean isManaged(String poolId) {
+    /**
+     * Returns whether the files manage the pool's reservations. A file that only refers to a pool, or says nothing about
+     * reservations, does not claim to list all of them.
+     */
+    boolean manages(String poolId) {
         Defined<PoolSpec> pool = desired.pools.get(poolId);
         return pool != null && (listedByPool.containsKey(poolId) || desired.files.isBesideReservations(pool.source()));
     }
@@ -74,7 +81,7 @@ final class ReservationPruner {
                         Subject.of(ObjectKind.POOL, poolId),
                         source(poolId).position("id"),
                         "The file lacks " + rows.size() + " reservations of this pool and lists only " + listed
-                                + ", so a billing system or an import may have made them. If nobody needs them, repeat"
+                                + ", so a part of the file may be missing. If nobody needs them, repeat"
                                 + " the command with --accept-risk. Otherwise copy them into the file from:",
                         Remedy.nexus("export").option("--format", "config").option("--pool", poolId));
             }
@@ -101,12 +108,17 @@ final class ReservationPruner {
                 .map(field -> new Difference(field.getKey(), "", field.getValue(), null))
                 .toList();
         Subject subject = Subject.of(row);
+        UnreserveRequest request = UnreserveRequest.newBuilder()
+                .setPoolId(subject.poolId())
+                .setIp(subject.id())
+                .setIfManagedByFile(true)
+                .build();
         plan.add(new Change(
                 subject,
                 Action.REMOVE,
                 differences,
                 source(subject.poolId()),
-                client -> client.reservations().unreserve(subject.poolId(), subject.id())));
+                client -> client.reservations().unreserve(request)));
     }
 
     private Definition source(String poolId) {

@@ -82,8 +82,11 @@ final class RunningConfig {
         return nodes.isEmpty() || nodes.containsKey(nameOrId) || nodes.containsValue(nameOrId);
     }
 
+    /** A reservation of the cluster, and whether the cluster has recorded that a pools file manages it. */
+    record RunningReservation(ReservedRow row, boolean managedByFile) {}
+
     /** Returns the reservations of these pools in the same order, including the static addresses that follow the AAA server. */
-    List<ReservedRow> reservations(List<String> poolIds) {
+    List<RunningReservation> reservations(List<String> poolIds) {
         List<ListReservationsResponse> responses = ParallelCalls.all(
                 poolIds,
                 id -> client.reservations()
@@ -91,11 +94,12 @@ final class RunningConfig {
                                 .setPoolId(id)
                                 .setConsistency(consistency)
                                 .build()));
-        List<ReservedRow> rows = new ArrayList<>();
+        List<RunningReservation> rows = new ArrayList<>();
         for (int i = 0; i < poolIds.size(); i++) {
             freshnessCheck.accept(responses.get(i).getAsOfList());
             for (Reservation reservation : responses.get(i).getReservationsList()) {
-                rows.add(ReservedRow.of(poolIds.get(i), reservation));
+                rows.add(new RunningReservation(
+                        ReservedRow.of(poolIds.get(i), reservation), reservation.getManagedByFile()));
             }
         }
         return rows;

@@ -1,5 +1,7 @@
 package io.nexus.cli.apply;
 
+import java.util.stream.IntStream;
+import java.util.stream.Collectors;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -22,8 +24,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -299,13 +299,15 @@ final class ApplyCommandTest {
     @Test
     void prune_leavesThePoolsWhoseReservationsTheFileDoesNotManage() throws IOException {
         String pool = "pools: [{id: billing, cidr: 10.32.0.0/24}]\n";
-        apply(ExitCode.OK, pool + "reservations: [{pool_id: billing, ip: 10.32.0.9, subscriber_id: ann}]");
+        String ann = pool + "reservations: [{pool_id: billing, ip: 10.32.0.9, subscriber_id: ann}]";
+        apply(ExitCode.OK, ann);
         String bob = "reservations: [{pool_id: billing, ip: 10.32.0.8, subscriber_id: bob}]";
 
         for (String text : List.of(pool, bob, pool + "---\nreservations: []")) {
             assertThat(apply(ExitCode.OK, text, "--prune")).doesNotContain("remove");
         }
 
+        assertThat(apply(ExitCode.OK, ann, "--prune")).contains("No differences");
         assertThat(export("billing")).contains("ann", "bob");
         assertThat(apply(ExitCode.OK, pool + "---\n" + bob, "--prune")).contains("1 removed");
     }
@@ -333,17 +335,76 @@ final class ApplyCommandTest {
 
     @Test
     void prune_ofMostReservationsOfAPool_mustBeConfirmed() throws IOException {
-        String pool = "pools: [{id: many, cidr: 10.34.0.0/24}]\nreservations:\n";
+        String pool = "pools: [{id: many, cidr: 10.38.0.0/24}]\nreservations:\n";
         apply(
                 ExitCode.OK,
                 IntStream.range(10, 21)
-                        .mapToObj(i -> "- {pool_id: many, ip: 10.34.0." + i + ", subscriber_id: u" + i + "}\n")
+                        .mapToObj(i -> "- {pool_id: many, ip: 10.38.0." + i + ", subscriber_id: u" + i + "}\n")
                         .collect(Collectors.joining("", pool, "")));
 
         String advice = "export --format=config --pool=many";
         assertThat(apply(ExitCode.REFUSED, pool, "--prune")).contains("lacks 11 reservations", advice);
         assertThat(apply(ExitCode.OK, admin.ok(advice), "--prune")).contains("No differences");
         assertThat(apply(ExitCode.OK, pool, "--prune --accept-risk")).contains("11 removed");
+    }
+
+    @Test
+    void reservationThatNoFileMade_isListed_butIsNoDifference_andStays() throws IOException {
+        String none = "pools: [{id: api, cidr: 10.34.0.0/24}]\nreservations:\n";
+        apply(ExitCode.OK, none + "- {pool_id: api, ip: 10.34.0.8, subscriber_id: ann}");
+        admin.ok("reservation add api 10.34.0.8 --subscriber ann");
+        admin.ok("reservation add api 10.34.0.9 --subscriber bob");
+
+        assertThat(apply(ExitCode.OK, none, "--dry-run")).contains("10.34.0.8", "10.34.0.9", "No differences");
+        assertThat(apply(ExitCode.OK, none, "--prune --accept-risk")).contains("No differences");
+        assertThat(apply(ExitCode.REFUSED, none + "- {pool_id: api, ip: 10.34.0.9, subscriber_id: eve}", "--prune"))
+                .contains("reserved for");
+
+        assertThat(export("api")).contains("ann", "bob");
+    }
+
+    @Test
+    void existingReservationsThatTheFileLists_areAdoptedWithoutADifference() throws IOException {
+        admin.ok("pool create adopt --cidr 10.35.0.0/24");
+        admin.ok("reservation add adopt 10.35.0.8 --subscriber ann");
+        admin.ok("reservation add adopt 10.35.0.9 --subscriber bob");
+        admin.ok("pool update adopt --exclude 10.35.0.9");
+        String both = export("adopt");
+        String none = both.substring(0, both.indexOf("reservations:")) + "reservations: []";
+
+        assertThat(apply(ExitCode.OK, both, "--dry-run")).contains("No differences");
+        assertThat(apply(ExitCode.OK, none, "--prune")).contains("No differences");
+        assertThat(apply(ExitCode.OK, both)).contains("No differences").doesNotContain("did not record");
+        assertThat(admin.ok("export --pool adopt")).contains("ann").doesNotContain("managed_by_file");
+
+        assertThat(apply(ExitCode.OK, none, "--prune")).contains("2 removed");
+    }
+
+    @Test
+    void reservationThatMovesToAnotherTeamsFile_isNoLongerPruned() throws IOException {
+        String pool = "pools: [{id: teams, cidr: 10.36.0.0/24}]\n";
+        String ann = "reservations: [{pool_id: teams, ip: 10.36.0.9, subscriber_id: ann}]";
+        apply(ExitCode.OK, pool + ann);
+
+        apply(ExitCode.OK, ann);
+
+        assertThat(apply(ExitCode.OK, pool + "reservations: []", "--prune")).contains("No differences");
+    }
+
+    @Test
+    void reservationThatBillingMakesAfterThePlan_stays() throws IOException {
+        String none = "pools: [{id: late, cidr: 10.37.0.0/24}]\nreservations:\n";
+        apply(ExitCode.OK, none + "- {pool_id: late, ip: 10.37.0.9, subscriber_id: ann}");
+        try (NexusClient client = client()) {
+            Plan plan = Plan.of(
+                    new DesiredConfig(ConfigFiles.read(List.of(file(none)))), client, new Plan.Options(true, false));
+            admin.ok("reservation remove late 10.37.0.9");
+            admin.ok("reservation add late 10.37.0.9 --subscriber bob");
+
+            assertThatThrownBy(() -> plan.apply(client)).hasMessageContaining("Somebody else has just reserved");
+        }
+        assertThat(apply(ExitCode.OK, none, "--prune")).contains("No differences");
+        assertThat(export("late")).contains("bob");
     }
 
     @Test
@@ -523,7 +584,7 @@ final class ApplyCommandTest {
                 groups: [{id: blue-all, pools: [blue-1]}]
                 isps:
                 - {id: red, realm: red.example, pools: [red-1], radius_attributes: {Filter-Id: red}}
-                - {id: blue, pools: [blue-all]}
+                - {id: blue, realm: blue.example, pools: [blue-all]}
                 """);
         String blue = export("blue-1");
         Path key = Files.writeString(
@@ -555,6 +616,10 @@ final class ApplyCommandTest {
                         ExitCode.REFUSED, "apply -f", file("isps: [{id: red, realm: red.example, pools: [red-1]}]")))
                 .contains("did not change radius_attributes.Filter-Id");
         assertThat(export("blue-1")).isEqualTo(blue);
+
+        admin.ok("reservation add red-1 10.10.0.9 --subscriber ann@blue.example");
+        assertThat(tenant.ok("apply -f", file(tenant.ok("export --format config"))))
+                .contains("did not record whether the file manages reservation 10.10.0.9", "No differences");
     }
 
     @Test

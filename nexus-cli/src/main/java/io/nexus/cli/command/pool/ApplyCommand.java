@@ -56,7 +56,8 @@ public final class ApplyCommand implements Callable<Integer> {
     @Option(
             names = "--prune",
             description =
-                    "Remove the reservations that the file lacks from the pools whose reservations it manages. Static addresses stay.")
+                    "Remove the reservations that the file has listed before and now lacks. Those that the API, `nexus reservation add`"
+                            + " or an import has made stay.")
     boolean prunes;
 
     @Option(
@@ -88,7 +89,7 @@ public final class ApplyCommand implements Callable<Integer> {
                     plan.apply(client);
                 }
             } finally {
-                cluster.print(output == Format.json ? report.json() : report.summary());
+                cluster.print(output == Format.json ? report.json() : report.result());
             }
             return (plan.hasObstacles()
                             ? ExitCode.REFUSED
