@@ -1,6 +1,5 @@
 package io.nexus.architecture;
 
-import io.nexus.server.service.pool.ExposedGatewayMonitor;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -23,6 +22,7 @@ import io.nexus.server.service.access.CallContextFactory;
 import io.nexus.server.service.allocation.BindingSweeper;
 import io.nexus.server.service.directory.PoolDirectory;
 import io.nexus.server.service.directory.PoolResolver;
+import io.nexus.server.service.pool.ExposedGatewayMonitor;
 import io.nexus.server.service.pool.LostWriteAlarm;
 import io.nexus.server.service.pool.ShrinkMonitor;
 import io.nexus.statemachine.command.Command;

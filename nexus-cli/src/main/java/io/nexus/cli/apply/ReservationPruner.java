@@ -1,9 +1,5 @@
 package io.nexus.cli.apply;
 
-import java.util.TreeMap;
-import java.util.Map;
-import java.util.ArrayList;
-import io.nexus.cluster.common.Remedy;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.UnreserveRequest;
 import io.nexus.cli.apply.Change.Action;
@@ -13,10 +9,14 @@ import io.nexus.cli.apply.DesiredConfig.Defined;
 import io.nexus.cli.apply.RunningConfig.RunningReservation;
 import io.nexus.cli.transfer.ImportRow.Unit;
 import io.nexus.cli.transfer.ReservedRow;
+import io.nexus.cluster.common.Remedy;
 import io.nexus.statemachine.model.PoolSpec;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**

@@ -54,14 +54,13 @@ final class NodeCheck {
                 survey.responding().stream().filter(NodeSurvey::isInCluster).toList(),
                 node -> Stream.of(node.requireStatus().getClusterId()));
         if (clusters.size() > 1) {
-            findings.add(
-                    Finding.failure(
-                            NODES,
-                            Phrases.outliers(clusters),
-                            "The nodes belong to different clusters: " + Phrases.distribution(clusters) + ".",
-                            "A node that first starts without cluster.peers bootstraps its own cluster. If that was a mistake, export"
-                                    + " any data that it holds, then stop it, empty its data directory and run"
-                                    + " `nexus join HOST:PORT --token TOKEN --config FILE`."));
+            findings.add(Finding.failure(
+                    NODES,
+                    Phrases.outliers(clusters),
+                    "The nodes belong to different clusters: " + Phrases.distribution(clusters) + ".",
+                    "A node that first starts without cluster.peers bootstraps its own cluster. If that was a mistake, export"
+                            + " any data that it holds, then stop it, empty its data directory and run"
+                            + " `nexus join HOST:PORT --token TOKEN --config FILE`."));
         }
         return findings;
     }

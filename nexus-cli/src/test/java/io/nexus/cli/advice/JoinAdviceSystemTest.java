@@ -3,8 +3,8 @@ package io.nexus.cli.advice;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.nexus.cli.system.FreePorts;
 import io.nexus.cli.local.NodeProcess;
+import io.nexus.cli.system.FreePorts;
 import io.nexus.cli.system.lab.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -139,20 +139,24 @@ final class JoinAdviceSystemTest {
         awaitStatus("n" + node + " .*ACTIVE");
         String server = " --server=" + grpc(node);
         assertThat(nexus.ok("nexus lookup online" + server)).contains("10.1.0.200");
-        assertThat(nexus.ok("nexus allocate new" + logins++ + " --pool=homes" + server)).contains("10.1.0.");
+        assertThat(nexus.ok("nexus allocate new" + logins++ + " --pool=homes" + server))
+                .contains("10.1.0.");
     }
 
     private void awaitReady(int node) {
         NodeProcess newest = processes.get(processes.size() - 1);
         await().atMost(TIMEOUT)
                 .until(() -> newest.exitCode().isPresent()
-                        || nexus.run("nexus status --wait=1 --server=" + grpc(node)).exit() == 0);
+                        || nexus.run("nexus status --wait=1 --server=" + grpc(node))
+                                        .exit()
+                                == 0);
         assertThat(newest.exitCode()).as(() -> log(newest)).isEmpty();
     }
 
     private void awaitStatus(String pattern) {
         await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(nexus.run("nexus status").text()).containsPattern(pattern));
+                .untilAsserted(
+                        () -> assertThat(nexus.run("nexus status").text()).containsPattern(pattern));
     }
 
     private static String awaitRefusal(NodeProcess process) {

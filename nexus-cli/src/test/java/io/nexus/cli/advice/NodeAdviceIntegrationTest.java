@@ -82,7 +82,8 @@ final class NodeAdviceIntegrationTest {
                 "NEXUS_SEGMENTS", "1",
                 "NEXUS_PEER_ID", "n3",
                 "NEXUS_DATA_DIR", dir.resolve("n3").toString());
-        String refusal = String.valueOf(catchThrowable(() -> EmbeddedNode.cluster(dir, 1, node -> n3).forEach(EmbeddedNode::close)));
+        String refusal = String.valueOf(
+                catchThrowable(() -> EmbeddedNode.cluster(dir, 1, node -> n3).forEach(EmbeddedNode::close)));
         assertThat(refusal).contains("only voter");
 
         assertThat(nexus.follow(refusal, "segment recover")).contains("To recover, add --execute");

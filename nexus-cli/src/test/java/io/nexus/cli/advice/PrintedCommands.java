@@ -18,10 +18,10 @@ final class PrintedCommands {
     private static final Pattern COMMENT = Pattern.compile("(?m)^\\s*(/\\*|\\*|//).*$");
     private static final Pattern LITERAL_OR_PARENTHESIS = Pattern.compile("\"(?:[^\"\\\\]|\\\\.)*+\"|[()]");
     private static final Pattern HELP_ANNOTATION = Pattern.compile("@(Command|Option|Parameters)\\(");
-    private static final Pattern COMMAND = Pattern.compile(
-            "([Rr]un )?(?:[`\":] *nexus |Remedy\\.nexus\\(\")([a-z][^`\"]*)(` again|[`\"])");
-    private static final Pattern COMPUTED_SUBCOMMAND = Pattern.compile(
-            "[`\" ]nexus (?:\"|%|\\{})|Remedy(?:::|\\.)nexus\\b(?!\\(\"[a-z][a-z -]*\"\\))");
+    private static final Pattern COMMAND =
+            Pattern.compile("([Rr]un )?(?:[`\":] *nexus |Remedy\\.nexus\\(\")([a-z][^`\"]*)(` again|[`\"])");
+    private static final Pattern COMPUTED_SUBCOMMAND =
+            Pattern.compile("[`\" ]nexus (?:\"|%|\\{})|Remedy(?:::|\\.)nexus\\b(?!\\(\"[a-z][a-z -]*\"\\))");
     private static final CommandLine NEXUS = NexusCommand.commandLine(new String[] {"help"});
 
     /**
@@ -56,7 +56,8 @@ final class PrintedCommands {
             try (Stream<Path> files = Files.walk(root.resolve(module))) {
                 for (Path file : files.filter(path -> path.toString().matches(".*/src/main/java/.*\\.java"))
                         .toList()) {
-                    all.addAll(finder.apply(file.getFileName().toString().replace(".java", ""), Files.readString(file)));
+                    all.addAll(
+                            finder.apply(file.getFileName().toString().replace(".java", ""), Files.readString(file)));
                 }
             }
         }

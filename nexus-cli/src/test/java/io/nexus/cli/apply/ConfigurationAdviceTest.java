@@ -240,7 +240,8 @@ final class ConfigurationAdviceTest {
 
         apply(ExitCode.OK, "pools: [" + south + ", " + north.replace("}", ", exclusions: [10.7.3.1]}") + "]");
         assertThat(nexus.run(ExitCode.REFUSED, "pool update north --exclude=")).contains(problem);
-        assertThat(nexus.run(ExitCode.REFUSED, "pool update north --exclude 10.7.3.9 --force")).contains(problem);
+        assertThat(nexus.run(ExitCode.REFUSED, "pool update north --exclude 10.7.3.9 --force"))
+                .contains(problem);
         assertThat(nexus.ok("allocate ann --pool north")).contains("10.7.3.2");
 
         nexus.ok("pool update north --exclude 10.7.3.1-10.7.3.9");

@@ -35,7 +35,9 @@ final class ExposedGatewayUpgradeTest {
             assertThat(nexus.ok("nexus allocate early --pool host")).contains("10.250.3.1");
 
             createUnchecked(node, 4, "10.250.3.2");
-            nexus.follow(await().atMost(TIMEOUT).until(() -> nexus.alert(ALERT, "host"), text -> !text.isEmpty()), "pool update");
+            nexus.follow(
+                    await().atMost(TIMEOUT).until(() -> nexus.alert(ALERT, "host"), text -> !text.isEmpty()),
+                    "pool update");
             assertThat(nexus.alert(ALERT, "host")).isEmpty();
 
             createUnchecked(node, 5, "10.250.3.1");

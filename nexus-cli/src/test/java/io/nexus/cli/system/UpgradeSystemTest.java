@@ -137,7 +137,8 @@ class UpgradeSystemTest {
     @ParameterizedTest
     @MethodSource(Release.NEWEST)
     @FollowsAdvice("UpgradeService: remove")
-    void bootstrap_withOneReleasedNode_staysAtTheLevelOfTheRelease_untilThatNodeIsRemoved(Release from, TestInfo test) throws IOException {
+    void bootstrap_withOneReleasedNode_staysAtTheLevelOfTheRelease_untilThatNodeIsRemoved(Release from, TestInfo test)
+            throws IOException {
         configure(from, 3);
         current.node("n1").start();
         current.node("n3").start();
@@ -148,7 +149,8 @@ class UpgradeSystemTest {
         assertThat(succeed("n2", "upgrade", "status"))
                 .contains("at feature level " + release.featureLevel(), "Node " + tooOld("n2"));
 
-        OperatorShell nexus = new OperatorShell(current.node("n1").grpcAddress(), current.node("n1").httpAddress());
+        OperatorShell nexus = new OperatorShell(
+                current.node("n1").grpcAddress(), current.node("n1").httpAddress());
         OtherIsp otherIsp = new OtherIsp(nexus);
         released.node("n2").kill();
         // The removal is refused as long as the node counts as running.

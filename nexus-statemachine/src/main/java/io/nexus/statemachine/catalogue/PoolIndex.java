@@ -79,13 +79,16 @@ final class PoolIndex {
     /** Returns the addresses of the range that are the default gateway of a pool which does not contain them, ascending. */
     Stream<Prefix> outsideGatewaysIn(String space, AddressRange range) {
         NavigableMap<Prefix, Integer> gateways = outsideGateways.get(space);
-        return gateways == null ? Stream.empty() : gateways.subMap(range.first(), true, range.last(), true).keySet().stream();
+        return gateways == null
+                ? Stream.empty()
+                : gateways.subMap(range.first(), true, range.last(), true).keySet().stream();
     }
 
     private void countOutsideGateway(PoolSpec spec, int change) {
         Prefix gateway = spec.outsideGateway();
         if (gateway != null) {
-            NavigableMap<Prefix, Integer> gateways = outsideGateways.computeIfAbsent(spec.space(), space -> new TreeMap<>());
+            NavigableMap<Prefix, Integer> gateways =
+                    outsideGateways.computeIfAbsent(spec.space(), space -> new TreeMap<>());
             gateways.merge(gateway, change, Integer::sum);
             gateways.remove(gateway, 0);
             outsideGateways.remove(spec.space(), Map.of());

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 public final class TrialCatalogue {
     private final PoolIndex pools = new PoolIndex();
     private final PoolReferences references = new PoolReferences(pools, () -> FeatureLevel.HIGHEST);
-    private final PoolUpdater updater = new PoolUpdater(pools, references, new DefaultGateways(pools, () -> FeatureLevel.HIGHEST));
+    private final PoolUpdater updater =
+            new PoolUpdater(pools, references, new DefaultGateways(pools, () -> FeatureLevel.HIGHEST));
     private final PendingRows discarded = new PendingRows(key -> null);
 
     /** Add all pools before the first group, and each id only once. */

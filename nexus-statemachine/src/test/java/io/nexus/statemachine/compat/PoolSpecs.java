@@ -56,8 +56,15 @@ public final class PoolSpecs {
     /** Returns a range pool with a default gateway, which may lie outside the range. */
     public static PoolSpec withGateway(PoolSpec spec, String gateway) {
         return new PoolSpecBuilder(
-                        spec.id(), spec.space(), spec.cidr(), spec.unitLength(), prefix(gateway), spec.exclusions(), spec.dns(),
-                        spec.defaultTtlSeconds(), spec.metadata())
+                        spec.id(),
+                        spec.space(),
+                        spec.cidr(),
+                        spec.unitLength(),
+                        prefix(gateway),
+                        spec.exclusions(),
+                        spec.dns(),
+                        spec.defaultTtlSeconds(),
+                        spec.metadata())
                 .build()
                 .withRange(spec.range());
     }

@@ -1,7 +1,5 @@
 package io.nexus.server.node;
 
-import io.nexus.statemachine.model.FeatureLevel;
-import io.nexus.server.service.pool.ExposedGatewayMonitor;
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.grpc.Channel;
@@ -76,6 +74,7 @@ import io.nexus.server.service.lookup.PoolGroupReader;
 import io.nexus.server.service.pool.BlockMetrics;
 import io.nexus.server.service.pool.BlockService;
 import io.nexus.server.service.pool.CatalogueServices;
+import io.nexus.server.service.pool.ExposedGatewayMonitor;
 import io.nexus.server.service.pool.IspService;
 import io.nexus.server.service.pool.LearningStatus;
 import io.nexus.server.service.pool.LostWriteAlarm;
@@ -103,6 +102,7 @@ import io.nexus.server.watch.keyspace.Keyspace;
 import io.nexus.server.watch.keyspace.PoolsSubtree;
 import io.nexus.server.watch.keyspace.Subtree;
 import io.nexus.statemachine.model.ClusterChanges;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.NodeEntry;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -236,7 +236,8 @@ final class Services implements AutoCloseable {
         gatewayMonitor = new ExposedGatewayMonitor(
                 pools,
                 base.contexts(),
-                () -> router.featureLevel() >= FeatureLevel.LEVEL_6 && self.equals(gate.groups().leader(META_SEGMENT)));
+                () -> router.featureLevel() >= FeatureLevel.LEVEL_6
+                        && self.equals(gate.groups().leader(META_SEGMENT)));
         catalogue = new CatalogueServices(
                 new PoolGroupService(catalogueDirectory, freshness, router),
                 new IspService(catalogueDirectory, freshness, router),

@@ -91,7 +91,9 @@ class RequestHashTest {
     @Test
     void reservations() {
         createPool("p", "10.0.0.0/24");
-        check(reserve(new Requests.Reserve("p", "10.0.0.9", "jane", "", "", 0, "", false)), "4cf0eb9769522a1f a0d7f8f8");
+        check(
+                reserve(new Requests.Reserve("p", "10.0.0.9", "jane", "", "", 0, "", false)),
+                "4cf0eb9769522a1f a0d7f8f8");
         check(
                 reserve(new Requests.Reserve("p", "10.0.0.9", "", "02-00-00-00-0A-FF", "", 0, "", false)),
                 "4cf0eb9769522a1f 26ee3148");

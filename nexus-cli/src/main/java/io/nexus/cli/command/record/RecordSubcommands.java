@@ -193,7 +193,8 @@ final class RecordSubcommands {
                 return 0;
             }
             if (items.isEmpty()) {
-                server.print("No " + type().name() + " records were found. Create one with `" + type().setCommand() + "`.");
+                server.print(
+                        "No " + type().name() + " records were found. Create one with `" + type().setCommand() + "`.");
             } else {
                 server.show(table(items));
                 if (Boolean.TRUE.equals(response.getField(field(response, "more")))) {

@@ -194,11 +194,15 @@ class StatefulSetSystemTest {
         awaitNotReadyBecause("may belong to a cluster, but does not reply", 0, 1, 2);
         kubelet.signal("CONT", 3, 4);
         awaitNotReadyBecause("cluster " + clusterId + " runs on nexus-3, nexus-4", 0, 1, 2);
-        String advice = kubelet.logs().lines()
+        String advice = kubelet.logs()
+                .lines()
                 .filter(line -> line.contains("on one of those pods"))
                 .findFirst()
                 .orElseThrow();
-        String[] recover = OperatorShell.commandsIn(advice).get(0).substring("nexus ".length()).split(" ", -1);
+        String[] recover = OperatorShell.commandsIn(advice)
+                .get(0)
+                .substring("nexus ".length())
+                .split(" ", -1);
 
         eventually(() -> assertThat(status(3).get("nodes").findValuesAsText("state"))
                 .filteredOn("DOWN"::equals)

@@ -120,7 +120,7 @@ public final class AddressChangeGate implements AutoCloseable {
                         "This node is already running at " + address + ", so this data directory is a"
                                 + " copy. To move the node, stop it, copy its data directory again and start only the copy. To"
                                 + " add a node, run `nexus join HOST:PORT --token TOKEN --config FILE` with an empty data"
-                        + " directory.");
+                                + " directory.");
             }
             if (plan.names(node.nodeId())) {
                 peers.put(node.nodeId(), address);

@@ -238,10 +238,11 @@ public record DataDirectory(Path root) {
                             + " run `nexus upgrade finalize`, then change the address."
                     : " The node has not finished joining its cluster. Start it at its old address until it is ready,"
                             + " then change the address.";
-            throw DataDirectoryException.configurationMismatch(change + remedy
-                    + " If the old address is gone, run `nexus remove"
-                    + " --dead " + recorded.name() + "` on another node. Then empty this data directory and run"
-                    + " `nexus join HOST:PORT --token TOKEN --config FILE`. First read \"Change a node's address\" in docs/operations/membership.md.");
+            throw DataDirectoryException.configurationMismatch(
+                    change + remedy
+                            + " If the old address is gone, run `nexus remove"
+                            + " --dead " + recorded.name() + "` on another node. Then empty this data directory and run"
+                            + " `nexus join HOST:PORT --token TOKEN --config FILE`. First read \"Change a node's address\" in docs/operations/membership.md.");
         }
         if (canRecord) {
             AddressChangeValidator.conflict(plan, configured).ifPresent(conflict -> {

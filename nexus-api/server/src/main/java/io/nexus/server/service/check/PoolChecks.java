@@ -1,16 +1,16 @@
 package io.nexus.server.service.check;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.cluster.common.Remedy;
 import io.nexus.server.service.check.ConfigurationProblem.Kind;
+import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the problems in the settings of one pool. Pure. */
 public final class PoolChecks {
