@@ -1,5 +1,11 @@
 package io.nexus.cli.backup;
 
+import io.nexus.statemachine.model.AddressPlan;
+import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.server.service.check.PoolsByAddress;
+import java.util.HashMap;
+import java.util.Collection;
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import com.google.protobuf.ByteString;
@@ -181,7 +187,26 @@ public final class RestoreRun {
         if (options.pool != null && selectedPools.isEmpty()) {
             throw new BackupException("The backup has no pool " + options.pool + ".");
         }
+        excludeDefaultGateways(catalogue.pools().values());
         return catalogue;
+    }
+
+    /** In a backup of 0.5.0 or older, a pool may be able to allocate another's default gateway. It must not do so even for a moment. */
+    private void excludeDefaultGateways(Collection<PoolEntry> all) {
+        Map<String, Integer> instances = new HashMap<>();
+        selectedPools.forEach((instance, pool) -> instances.put(pool.spec().id(), instance));
+        PoolsByAddress byAddress = new PoolsByAddress(selectedPools.values().stream().map(PoolEntry::spec));
+        for (PoolEntry owner : all) {
+            Prefix gateway = owner.spec().outsideGateway();
+            PoolSpec other = gateway == null ? null : byAddress.containing(owner.spec().space(), gateway);
+            if (gateway != null && other != null) {
+                selectedPools.computeIfPresent(
+                        instances.get(other.id()),
+                        (instance, pool) -> AddressPlan.mayAllocate(pool.spec(), gateway)
+                                ? pool.changed(pool.spec().excluding(gateway))
+                                : pool);
+            }
+        }
     }
 
     private boolean isSelected(PoolEntry pool) {
