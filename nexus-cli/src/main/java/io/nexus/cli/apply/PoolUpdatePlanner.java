@@ -1,5 +1,6 @@
 package io.nexus.cli.apply;
 
+import io.nexus.server.service.check.ConfigurationProblem;
 import io.nexus.api.v1.Group;
 import io.nexus.api.v1.UpdatePoolRequest;
 import io.nexus.cli.apply.Change.Action;
@@ -191,7 +192,7 @@ final class PoolUpdatePlanner {
                                 .anyMatch(kept -> kept.first() <= units.first() && units.last() <= kept.last())))
                 .map(AddressRange::toString)
                 .toList();
-        if (!freed.isEmpty()) {
+        if (!freed.isEmpty() && !exposesOtherGateway()) {
             stop(
                     fields.contains("exclusions") ? "exclusions" : "on_request",
                     "Any subscriber could get addresses that exclusions or on_request now withhold ("
@@ -202,6 +203,15 @@ final class PoolUpdatePlanner {
                                     "--on-request",
                                     insidePresentPool(after.options().onRequest())));
         }
+    }
+
+    /** The cluster would refuse a command that removes this exclusion, so {@link ConfigurationPlanner} gives the advice. */
+    private boolean exposesOtherGateway() {
+        return new ClusterConfiguration(running)
+                .with(desired)
+                .harms().stream()
+                        .anyMatch(harm -> harm.kind() == ConfigurationProblem.Kind.POOL_GATEWAY_EXPOSED
+                                && harm.subject().equals(after.id()));
     }
 
     private String insidePresentPool(List<AddressRange> ranges) {

@@ -239,6 +239,9 @@ final class ConfigurationAdviceTest {
                 .contains(problem);
 
         apply(ExitCode.OK, "pools: [" + south + ", " + north.replace("}", ", exclusions: [10.7.3.1]}") + "]");
+        assertThat(apply(ExitCode.REFUSED, "pools: [" + south + ", " + north + "]"))
+                .contains(problem)
+                .doesNotContain("nexus pool update");
         assertThat(nexus.run(ExitCode.REFUSED, "pool update north --exclude=")).contains(problem);
         assertThat(nexus.run(ExitCode.REFUSED, "pool update north --exclude 10.7.3.9 --force"))
                 .contains(problem);
