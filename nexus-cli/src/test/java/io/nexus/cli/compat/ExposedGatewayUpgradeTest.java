@@ -1,5 +1,7 @@
 package io.nexus.cli.compat;
 
+import java.util.Objects;
+import io.nexus.statemachine.model.PoolEntry;
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -43,12 +45,22 @@ final class ExposedGatewayUpgradeTest {
             createUnchecked(node, 5, "10.250.3.1");
             createUnchecked(node, 6, "10.250.3.3");
             await().atMost(TIMEOUT).until(() -> node.internals().pools().byId("guest6") != null);
+            node.caller().requireCommand("nexus backup", work.resolve("backup"));
             nexus.ok("nexus upgrade finalize");
             await().atMost(TIMEOUT).until(() -> nexus.alert(ALERT, "host").isEmpty());
 
             assertThat(nexus.ok("nexus allocate late --pool host")).contains("10.250.3.4");
             assertThat(nexus.ok("nexus lookup 10.250.3.1")).contains("early");
+            assertThat(nexus.follow(nexus.alert(ALERT, "guest5"), "explain")).contains("early");
+            nexus.ok("nexus release early --pool host");
+            await().atMost(TIMEOUT).until(() -> nexus.alert(ALERT, "guest5").isEmpty());
             nexus.verifyFollowed(test);
+        }
+        try (EmbeddedNode node = EmbeddedNode.single(work.resolve("restored"))) {
+            node.caller().requireCommand("nexus restore --pool host", work.resolve("backup"));
+
+            PoolEntry host = await().atMost(TIMEOUT).until(() -> node.internals().pools().byId("host"), Objects::nonNull);
+            assertThat(host.spec().exclusions()).hasToString("[10.250.3.2, 10.250.3.1, 10.250.3.3]");
         }
     }
 

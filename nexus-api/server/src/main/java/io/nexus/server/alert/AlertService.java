@@ -47,6 +47,7 @@ public final class AlertService {
             CatalogueDirectory catalogue,
             QuorumAlerts quorums,
             CollisionAlerts collisions,
+            HeldGatewayAlerts heldGateways,
             OldShareRooms oldShares,
             OverdueLeases overdueLeases,
             Supplier<CompletableFuture<CurrentConflicts.Survey>> conflicts,
@@ -112,6 +113,7 @@ public final class AlertService {
                         : ConflictAlerts.byPool(conflicts));
         alerts.addAll(TwoAllocatorAlerts.of(survey.overlaps(), context.directory(), isUnlimited && caller.mayRead));
         alerts.addAll(ConfigurationAlerts.of(context));
+        alerts.addAll(sources.heldGateways.alerts(context.directory()));
         alerts.addAll(LearningAlerts.of(context, bngs, clock.millis()));
         alerts.addAll(OverdueTableAlerts.of(context, bngs, caller.mayRead, clock.millis()));
         alerts.addAll(CredentialAlerts.of(

@@ -1,5 +1,6 @@
 package io.nexus.server.node;
 
+import io.nexus.server.alert.HeldGatewayAlerts;
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.grpc.Channel;
@@ -329,6 +330,7 @@ final class Services implements AutoCloseable {
                 catalogueDirectory,
                 new QuorumAlerts(gate.cluster(), readiness::warnings),
                 new CollisionAlerts(base.store(), base.pools(), base.meters(), System::nanoTime),
+                new HeldGatewayAlerts(base.store()),
                 new OldShareRooms(base.store(), base.pools(), System::nanoTime),
                 new OverdueLeases(base.store(), base.pools(), System::nanoTime),
                 () -> gate.whenOpen(running -> conflicts.survey()),

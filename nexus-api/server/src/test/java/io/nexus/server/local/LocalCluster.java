@@ -1,5 +1,6 @@
 package io.nexus.server.local;
 
+import io.nexus.server.alert.HeldGatewayAlerts;
 import io.nexus.cluster.common.Warning;
 import io.nexus.cluster.membership.SteadyCluster;
 import io.nexus.cluster.membership.ring.ReplicationFactor;
@@ -220,6 +221,7 @@ public final class LocalCluster implements AutoCloseable {
                         catalogueDirectory.catalogueDirectory(),
                         new QuorumAlerts(new SteadyCluster(NODE, plan()), List::of),
                         new CollisionAlerts(store, directory, meters, () -> 0),
+                        new HeldGatewayAlerts(store),
                         new OldShareRooms(store, directory, () -> 0),
                         new OverdueLeases(store, directory, () -> 0),
                         new CurrentConflicts(

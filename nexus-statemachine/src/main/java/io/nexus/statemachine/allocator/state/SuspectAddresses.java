@@ -151,7 +151,8 @@ public final class SuspectAddresses {
     /**
      * True if two tables of each BNG have shown that nobody uses this suspect address, which no login has been granted since the pool
      * lost writes. Its wait lasts up to two minutes longer, for an Access-Accept that was on its way when the lease ended. Here the last
-     * Access-Accept was sent before the loss, so the two minutes count from the loss.
+     * Access-Accept was sent before the loss, so the two minutes count from the loss. A learning pool does accept the
+     * re-authentication of a running session, so the login time of each session must show that.
      */
     public boolean isUnlistedSinceLoss(UnitState unit) {
         PoolState pool = unit.pool();

@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Excludes a pool's default gateway from the other pool that could allocate it. From feature level 6, no write can cause such a
- * conflict, but the data or the backup of an earlier release may contain one. An exclusion ends no session. Runs on its own thread.
+ * conflict, but the data of an earlier release may contain one, and a restore into existing pools or a recovery may add one.
+ * An exclusion ends no session. Runs on its own thread.
  */
 public final class ExposedGatewayMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ExposedGatewayMonitor.class);
