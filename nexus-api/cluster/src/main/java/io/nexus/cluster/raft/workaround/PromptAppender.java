@@ -1,5 +1,8 @@
 package io.nexus.cluster.raft.workaround;
 
+import org.apache.ratis.util.DataQueue;
+import org.apache.ratis.server.leader.LogAppenderBase;
+import java.lang.reflect.Field;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
@@ -186,8 +189,8 @@ public final class PromptAppender extends GrpcLogAppender {
     /**
      * Returns null if the next entry has been purged, so that the next round sends the snapshot. Ratis 3.3.0 checks for that
      * beforehand, but a purge or a failed stream can come in between. The exception would end the appender, and a node that
-     * is still joining the Raft group would then not catch up under this leader. This does not help if the purge falls between
-     * two entries of one request: Ratis then keeps the first one in a private buffer, and fails at the next request.
+     * is still joining the Raft group would then not catch up under this leader. If the purge falls between two entries of
+     * one request, Ratis keeps the first in a private buffer, which must be empty before the next request.
      */
     private @Nullable AppendEntriesRequestProto requestUnlessPurged(long callId, boolean heartbeat)
             throws RaftLogIOException {
@@ -195,9 +198,20 @@ public final class PromptAppender extends GrpcLogAppender {
             return super.newAppendEntriesRequest(callId, heartbeat);
         } catch (RaftLogIOException e) {
             if (getFollower().getNextIndex() < getRaftLog().getStartIndex()) {
+                clearBuffer();
                 return null;
             }
             throw e;
+        }
+    }
+
+    private void clearBuffer() throws RaftLogIOException {
+        try {
+            Field buffer = LogAppenderBase.class.getDeclaredField("buffer");
+            buffer.setAccessible(true);
+            ((DataQueue<?>) buffer.get(this)).clear();
+        } catch (ReflectiveOperationException e) {
+            throw new RaftLogIOException("Cannot clear the buffer of " + this, e);
         }
     }
 

@@ -23,6 +23,12 @@ public final class Appenders {
         call(field.get(appender), "clear");
     }
 
+    static <T> T field(PromptAppender appender, String name, Class<T> type) throws ReflectiveOperationException {
+        Field field = PromptAppender.class.getDeclaredField(name);
+        field.setAccessible(true);
+        return type.cast(field.get(appender));
+    }
+
     private static Object call(Object target, String name) throws ReflectiveOperationException {
         Method method = target.getClass().getDeclaredMethod(name);
         method.setAccessible(true);

@@ -1,5 +1,13 @@
 package io.nexus.cluster.raft.workaround;
 
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.util.Timestamp;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.RaftServer;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.lang.reflect.Proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -45,6 +53,8 @@ class PurgedEntryIntegrationTest {
                             1));
             await().atMost(TestCluster.PATIENCE)
                     .until(() -> group.division().getRaftLog().getStartIndex() > 0);
+            leader.decide(0, 201, 201);
+            leader.decide(0, 202, 202);
             PromptAppender appender = Appenders.first(group);
             appender.stopAsync().get(60, TimeUnit.SECONDS);
 
@@ -54,6 +64,48 @@ class PurgedEntryIntegrationTest {
                 assertThat(appender.newAppendEntriesRequest(0, false)).isNull();
                 assertThat(appender.getFollower().getNextIndex()).isZero();
             });
+
+            RaftLog log = group.division().getRaftLog();
+            long first = log.getNextIndex() - 2;
+            AtomicBoolean isPurged = new AtomicBoolean();
+            RaftLog purging = intercept(RaftLog.class, log, (method, arguments) -> {
+                if (method.equals("getEntryWithData") && (long) arguments[0] > first && !isPurged.getAndSet(true)) {
+                    throw new RaftLogIOException("Log entry not found");
+                }
+                return method.equals("getStartIndex") && isPurged.get() ? first + 2 : null;
+            });
+            PromptAppender interrupted = new PromptAppender(
+                    intercept(RaftServer.Division.class, group.division(), (method, arguments) -> method.equals("getRaftLog") ? purging : null),
+                    intercept(LeaderState.class, appender.getLeaderState(), (method, arguments) -> {
+                        if (method.equals("newAppendEntriesRequestProto")) {
+                            arguments[0] = appender.getFollower(); // Ratis casts it to its own class
+                        }
+                        return null;
+                    }),
+                    intercept(FollowerInfo.class, appender.getFollower(), (method, arguments) -> switch (method) {
+                        case "getNextIndex" -> first;
+                        case "getSnapshotIndex" -> first - 1;
+                        case "getLastRpcResponseTime", "getLastHeartbeatSendTime", "getLastRpcSendTime" -> Timestamp.currentTime();
+                        default -> null;
+                    }),
+                    Appenders.field(appender, "commitDelay", CommitIndexDelay.class),
+                    Appenders.field(appender, "guard", ElectionGuard.class));
+
+            assertThat(interrupted.newAppendEntriesRequest(0, false)).as("a purge between two entries").isNull();
+            assertThat(isPurged).isTrue();
+            assertThat(interrupted.newAppendEntriesRequest(0, false).getEntriesList()).isNotEmpty();
         }
+    }
+
+    private interface Interceptor {
+        /** Returns the result of the call, or null to pass the call on. */
+        Object call(String method, Object[] arguments) throws Exception;
+    }
+
+    private static <T> T intercept(Class<T> type, T real, Interceptor interceptor) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+            Object result = interceptor.call(method.getName(), arguments);
+            return result == null ? method.invoke(real, arguments) : result;
+        }));
     }
 }
