@@ -41,6 +41,11 @@ public interface CommandRouter {
 
         Author author();
 
+        /** Returns the {@link System#nanoTime} value at which this node read the call, which may precede its command. */
+        default long receivedNanos() {
+            return System.nanoTime();
+        }
+
         /** Returns how much longer a command may wait to share a log entry with others; 0 if it is urgent. */
         default long deferralNanos() {
             return 0;

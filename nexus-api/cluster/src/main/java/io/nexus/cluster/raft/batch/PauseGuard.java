@@ -1,5 +1,6 @@
 package io.nexus.cluster.raft.batch;
 
+import org.jspecify.annotations.Nullable;
 import io.nexus.cluster.raft.metrics.ConsensusMetrics;
 import java.time.Duration;
 
@@ -19,8 +20,10 @@ public final class PauseGuard {
     private final long refusalPeriodNanos;
     private volatile boolean started;
     private volatile long lastTickNanos;
-    private volatile long resumedNanos;
-    private volatile boolean resumed;
+    private volatile @Nullable Pause lastPause;
+
+    /** The times of the ticks before and after a pause. */
+    private record Pause(long beganNanos, long resumedNanos) {}
 
     /**
      * The thresholds of the guard.
@@ -42,18 +45,24 @@ public final class PauseGuard {
     /** Records that the process is running. The first call activates the guard. */
     public void tick(long nowNanos) {
         if (started && nowNanos - lastTickNanos > minPauseNanos) {
-            resumedNanos = nowNanos;
-            resumed = true;
+            lastPause = new Pause(lastTickNanos, nowNanos);
             metrics.paused();
         }
         lastTickNanos = nowNanos;
         started = true;
     }
 
-    /** Returns whether a request that is read now may have been buffered during a pause. */
-    public boolean refuses(long nowNanos) {
-        return started
-                && (nowNanos - lastTickNanos > minPauseNanos
-                        || (resumed && nowNanos - resumedNanos < refusalPeriodNanos));
+    /**
+     * Returns whether a request that is read at this time may have been buffered during a pause. The answer stays the same until the
+     * next pause, so a request that waits for a read before it writes cannot outlast the refusal.
+     */
+    public boolean refuses(long readNanos) {
+        if (started && readNanos - lastTickNanos > minPauseNanos) {
+            return true;
+        }
+        Pause pause = lastPause; // tick() publishes it before the time of the tick
+        return pause != null
+                && readNanos - pause.beganNanos > minPauseNanos
+                && readNanos - pause.resumedNanos < refusalPeriodNanos;
     }
 }

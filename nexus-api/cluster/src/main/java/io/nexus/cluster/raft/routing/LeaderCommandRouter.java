@@ -128,6 +128,9 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
 
     @Override
     public CompletableFuture<CommandResult> submit(int segment, long commandId, Command command, Origin origin) {
+        if (pauseGuard.refuses(origin.receivedNanos())) {
+            return refuse(problems.paused());
+        }
         return submit(
                 segment,
                 new Envelope(commandId, command),

@@ -48,6 +48,18 @@ class PauseGuardTest {
         assertThat(pauses()).isEqualTo(1);
     }
 
+    @Test
+    void refuses_requestReadJustAfterAPause_evenMuchLater() {
+        guard.tick(at(0));
+        for (long seconds = 9; seconds <= 20; seconds++) {
+            guard.tick(at(seconds));
+        }
+        assertThat(guard.refuses(at(9) - 1)).as("read before the first tick").isTrue();
+        assertThat(guard.refuses(at(10) - 1)).isTrue();
+        assertThat(guard.refuses(at(10))).isFalse();
+        assertThat(guard.refuses(at(0) + 1)).as("read before the pause, so its deadline is right").isFalse();
+    }
+
     private long pauses() {
         return meters.counter(ConsensusMetrics.PAUSES).getCount();
     }

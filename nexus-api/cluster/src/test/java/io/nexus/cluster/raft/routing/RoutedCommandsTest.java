@@ -1,5 +1,7 @@
 package io.nexus.cluster.raft.routing;
 
+import io.nexus.cluster.raft.CommandRouter;
+import io.nexus.cluster.raft.Author;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -145,6 +147,21 @@ class RoutedCommandsTest {
         assertThat(problem(a.submit(1, LONG)).reason()).isEqualTo(Reason.NODE_STARTING);
         assertThat(logA.proposals()).isEmpty();
         assertThat(a.counted(ConsensusMetrics.PAUSES)).isEqualTo(1);
+    }
+
+    @Test
+    void submit_ofACallThatWasReadAfterAPause_isRefusedEvenAfterTheRefusalPeriod() throws Exception {
+        record Call(long receivedNanos, long deadlineNanos, Author author) implements CommandRouter.Origin {}
+        logA.answering();
+        long now = System.nanoTime();
+        long resumed = now - Duration.ofMinutes(1).toNanos();
+        a.resumedAt(resumed);
+        Command command = new Command.FindPool("p");
+
+        assertThat(problem(a.router().submit(1, 1, command, new Call(resumed, now + LONG.toNanos(), Author.NONE))).reason())
+                .isEqualTo(Reason.NODE_STARTING);
+        assertThat(logA.proposals()).isEmpty();
+        assertThat(answer(a.submit(2, LONG))).isEqualTo("2@1");
     }
 
     @Test

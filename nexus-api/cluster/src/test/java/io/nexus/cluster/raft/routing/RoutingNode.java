@@ -177,6 +177,14 @@ final class RoutingNode implements AutoCloseable, RaftGroupView, Peers {
         pauses.tick(System.nanoTime());
     }
 
+    /** Records a pause that ended at this time, and that the process has been running since. */
+    void resumedAt(long nanos) {
+        pauses.tick(nanos - TimeUnit.MINUTES.toNanos(1));
+        for (long tick = nanos; tick - System.nanoTime() < PAUSES.refusalPeriod().toNanos(); tick += TimeUnit.SECONDS.toNanos(1)) {
+            pauses.tick(tick);
+        }
+    }
+
     void stopServing() throws InterruptedException {
         server.shutdownNow();
         server.awaitTermination(10, TimeUnit.SECONDS);

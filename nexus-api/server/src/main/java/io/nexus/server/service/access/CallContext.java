@@ -29,6 +29,7 @@ public final class CallContext implements CommandRouter.Origin {
     private final Author author;
     private final @Nullable Role role;
     private final RevocationFence fence;
+    private final long receivedNanos;
     private final long deadlineNanos;
     private final OptionalLong dueNanos;
     private final boolean isForced;
@@ -44,7 +45,7 @@ public final class CallContext implements CommandRouter.Origin {
             PoolConfiguration configuration) {}
 
     CallContext(Caller caller, Author author, @Nullable Role role, RevocationFence fence, long deadlineNanos) {
-        this(caller, author, role, fence, deadlineNanos, OptionalLong.empty(), false);
+        this(caller, author, role, fence, System.nanoTime(), deadlineNanos, OptionalLong.empty(), false);
     }
 
     private CallContext(
@@ -52,6 +53,7 @@ public final class CallContext implements CommandRouter.Origin {
             Author author,
             @Nullable Role role,
             RevocationFence fence,
+            long receivedNanos,
             long deadlineNanos,
             OptionalLong dueNanos,
             boolean isForced) {
@@ -61,6 +63,7 @@ public final class CallContext implements CommandRouter.Origin {
         this.author = author;
         this.role = role;
         this.fence = fence;
+        this.receivedNanos = receivedNanos;
         this.deadlineNanos = deadlineNanos;
     }
 
@@ -68,6 +71,11 @@ public final class CallContext implements CommandRouter.Origin {
     @Override
     public long deadlineNanos() {
         return deadlineNanos;
+    }
+
+    @Override
+    public long receivedNanos() {
+        return receivedNanos;
     }
 
     @Override
@@ -97,7 +105,7 @@ public final class CallContext implements CommandRouter.Origin {
 
     /** Returns the same caller's context for a step with its own deadline, such as a rollback. */
     public CallContext withDeadline(long stepDeadlineNanos) {
-        return new CallContext(caller, author, role, fence, stepDeadlineNanos);
+        return new CallContext(caller, author, role, fence, receivedNanos, stepDeadlineNanos, OptionalLong.empty(), false);
     }
 
     /** Returns a context whose commands may wait for fuller batches, for this time in total. {@link #withDeadline} ends that. */
@@ -109,6 +117,7 @@ public final class CallContext implements CommandRouter.Origin {
                         author,
                         role,
                         fence,
+                        receivedNanos,
                         deadlineNanos,
                         OptionalLong.of(System.nanoTime() + nanos),
                         isForced);
@@ -126,7 +135,7 @@ public final class CallContext implements CommandRouter.Origin {
 
     /** Returns a context that records whether the caller insists on a write to the catalogue that stops logins. */
     public CallContext withForce(boolean force) {
-        return new CallContext(caller, author, role, fence, deadlineNanos, dueNanos, force);
+        return new CallContext(caller, author, role, fence, receivedNanos, deadlineNanos, dueNanos, force);
     }
 
     public boolean isForced() {
