@@ -1,5 +1,6 @@
 package io.nexus.server.service.directory;
 
+import io.nexus.cluster.common.Remedy;
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.nexus.cluster.error.Problem;
@@ -108,7 +109,7 @@ public class PoolResolver {
             return fetchPool(field, poolId, deadlineNanos);
         }
         return cached.entry() == null
-                ? CompletableFuture.failedFuture(noSuchPool(field, poolId))
+                ? CompletableFuture.failedFuture(notAPool(field, poolId))
                 : CompletableFuture.completedFuture(cached.entry());
     }
 
@@ -121,8 +122,18 @@ public class PoolResolver {
                         return accepted.pool();
                     }
                     cachePool(poolId, null);
-                    throw noSuchPool(field, poolId);
+                    throw notAPool(field, poolId);
                 });
+    }
+
+    /** Pools and pool groups share their ids, and many requests accept either, so a caller easily confuses them. */
+    private RuntimeException notAPool(String field, String id) {
+        if (catalogue.group(id) == null || !isPermittedLocally(id)) {
+            return noSuchPool(field, id);
+        }
+        String message = id + " is a pool group, but this request needs a pool. `"
+                + Remedy.nexus("group show").operand(id).text() + "` lists its pools.";
+        return new Problem(Reason.NO_SUCH_POOL, message, field, null).exception();
     }
 
     /** Caches a pool that the leader of the meta group has just returned; null records that it does not exist. */
