@@ -66,7 +66,7 @@ final class ForgottenSessions {
         if (report.links() == 0) {
             return ClassRule.FORGOTTEN_LEASE;
         }
-        boolean precedesLogin = isUnverified && unit.row().renewedAtMillis() < report.beganAtMillis();
+        boolean precedesLogin = isUnverified && input.lastKnownUseMillis(unit.row()) < report.beganAtMillis();
         return precedesLogin && input.mayBeForgotten(unit) ? ClassRule.FORGOTTEN_LEASE : ClassRule.MAY_USE_BUNDLE;
     }
 
@@ -95,7 +95,7 @@ final class ForgottenSessions {
             return SupersedeRule.SHOWS_NO_USE;
         }
         long sentMillis = input.timer.sentAtMillis();
-        boolean isOlderThanLease = sentMillis < row.renewedAtMillis() && lost.precedesRepair(sentMillis);
+        boolean isOlderThanLease = sentMillis < input.lastKnownUseMillis(row) && lost.precedesRepair(sentMillis);
         return isOlderThanLease ? SupersedeRule.SHOWS_NO_USE : SupersedeRule.SUPERSEDED;
     }
 

@@ -150,6 +150,13 @@ final class PoolReport {
                 && timer.sentAtMillis() >= lost.intactUntilMillis();
     }
 
+    /** Returns the latest time at which the lease's holder is known to have had the address. */
+    long lastKnownUseMillis(AllocationRow lease) {
+        return transaction.rules().ordersPostponedLeasesForReports()
+                ? transaction.guard().clockSteps().lastKnownUseMillis(lease)
+                : lease.renewedAtMillis();
+    }
+
     /** Dates the report by its Event-Timestamp too. The lease's logins at the same BNG show how slow that clock is. */
     long latestMillis(AllocationRow lease) {
         SessionReport report = command.report();

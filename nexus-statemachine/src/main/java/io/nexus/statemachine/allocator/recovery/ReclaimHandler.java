@@ -204,17 +204,12 @@ public record ReclaimHandler(
                                         <= command.renewedAtSeconds());
     }
 
-    /**
-     * Postponing a lease's expiry overwrites the time of its last renewal. The start of its attachment orders it just as well, because
-     * Nexus cannot have renewed a conflicting lease between those two times. A release or a recovery can move the attachment without
-     * a renewal, so the deadline in the owner's claim is a further bound.
-     */
+    /** A release or a recovery can move a lease's attachment without a renewal, so the deadline in the owner's claim is a further bound. */
     private long lastKnownUseMillis(AllocationRow lease) {
         if (!transaction.rules().datesPostponedLeasesByStep()) {
             return lease.renewedAtMillis();
         }
-        boolean isPostponed = transaction.guard().clockSteps().isPostponement(lease.renewedAtMillis());
-        long usedMillis = isPostponed ? lease.attachedAtMillis() : lease.renewedAtMillis();
+        long usedMillis = transaction.guard().clockSteps().lastKnownUseMillis(lease);
         Claim owner = lease.claims()
                 .newest(claim -> claim.isRunningAt(lease.attachment().gateway()));
         return owner == null ? usedMillis : Math.min(usedMillis, owner.expiresAtMillis() - owner.leaseMillis());

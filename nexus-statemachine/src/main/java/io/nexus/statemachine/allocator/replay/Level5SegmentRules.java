@@ -25,6 +25,11 @@ class Level5SegmentRules extends SegmentRules {
     }
 
     @Override
+    public boolean ordersPostponedLeasesForReports() {
+        return false;
+    }
+
+    @Override
     public boolean vouchesAfterLostWrites() {
         return false;
     }

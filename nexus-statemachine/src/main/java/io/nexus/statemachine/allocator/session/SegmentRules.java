@@ -45,6 +45,11 @@ public class SegmentRules {
         return true;
     }
 
+    /** A lease whose expiry a clock step has postponed does not pass for newer than a RADIUS session from lost writes. */
+    public boolean ordersPostponedLeasesForReports() {
+        return true;
+    }
+
     /** An address whose session may still be running goes to no other user name, even if the pool has no other address. */
     public boolean withholdsWithoutProof() {
         return true;

@@ -103,9 +103,14 @@ public final class ClockSteps {
         return step.fromMillis() + Math.max(1, step.millis() - UNSTATED_MILLIS_MAX - 1);
     }
 
-    /** True if a lease with this renewal time was postponed, and has not been renewed since. */
-    public boolean isPostponement(long renewedAtMillis) {
-        return any(row.steps(), step -> renewedAtMillis == postponementMillis(step));
+    /**
+     * Returns the time by which to order a lease against a session from lost writes. Postponing a lease's expiry overwrites the time
+     * of its last renewal. The start of its attachment orders it just as well, because Nexus cannot have granted a conflicting lease
+     * between those two times.
+     */
+    public long lastKnownUseMillis(AllocationRow lease) {
+        boolean isPostponed = any(row.steps(), step -> lease.renewedAtMillis() == postponementMillis(step));
+        return isPostponed ? lease.attachedAtMillis() : lease.renewedAtMillis();
     }
 
     /** True if the log's time has made a step since this time, or across it. */
