@@ -1,6 +1,5 @@
 package io.nexus.cli.apply;
 
-import io.nexus.server.service.check.ConfigurationProblem;
 import io.nexus.api.v1.Group;
 import io.nexus.api.v1.UpdatePoolRequest;
 import io.nexus.cli.apply.Change.Action;
@@ -9,6 +8,7 @@ import io.nexus.cli.apply.Change.Subject;
 import io.nexus.cli.apply.DesiredConfig.Defined;
 import io.nexus.cli.transfer.ImportRow;
 import io.nexus.cluster.common.Remedy;
+import io.nexus.server.service.check.ConfigurationProblem;
 import io.nexus.server.service.check.RouteChecks;
 import io.nexus.server.service.pool.PoolSpecMapper;
 import io.nexus.statemachine.model.AddressPlan;
@@ -208,8 +208,7 @@ final class PoolUpdatePlanner {
     /** The cluster would refuse a command that removes this exclusion, so {@link ConfigurationPlanner} gives the advice. */
     private boolean exposesOtherGateway() {
         return new ClusterConfiguration(running)
-                .with(desired)
-                .harms().stream()
+                .with(desired).harms().stream()
                         .anyMatch(harm -> harm.kind() == ConfigurationProblem.Kind.POOL_GATEWAY_EXPOSED
                                 && harm.subject().equals(after.id()));
     }

@@ -1,11 +1,5 @@
 package io.nexus.cli.backup;
 
-import io.nexus.statemachine.model.AddressPlan;
-import io.nexus.statemachine.model.PoolSpec;
-import io.nexus.statemachine.model.Prefix;
-import io.nexus.server.service.check.PoolsByAddress;
-import java.util.HashMap;
-import java.util.Collection;
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import com.google.protobuf.ByteString;
@@ -27,11 +21,17 @@ import io.nexus.cli.common.Plurals;
 import io.nexus.cli.common.ServedLevel;
 import io.nexus.crdt.RowChange;
 import io.nexus.server.admin.backup.PoolRestorer;
+import io.nexus.server.service.check.PoolsByAddress;
+import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.Prefix;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
@@ -195,10 +195,12 @@ public final class RestoreRun {
     private void excludeDefaultGateways(Collection<PoolEntry> all) {
         Map<String, Integer> instances = new HashMap<>();
         selectedPools.forEach((instance, pool) -> instances.put(pool.spec().id(), instance));
-        PoolsByAddress byAddress = new PoolsByAddress(selectedPools.values().stream().map(PoolEntry::spec));
+        PoolsByAddress byAddress =
+                new PoolsByAddress(selectedPools.values().stream().map(PoolEntry::spec));
         for (PoolEntry owner : all) {
             Prefix gateway = owner.spec().outsideGateway();
-            PoolSpec other = gateway == null ? null : byAddress.containing(owner.spec().space(), gateway);
+            PoolSpec other =
+                    gateway == null ? null : byAddress.containing(owner.spec().space(), gateway);
             if (gateway != null && other != null) {
                 selectedPools.computeIfPresent(
                         instances.get(other.id()),

@@ -135,7 +135,8 @@ final class PoolAdviceIntegrationTest extends AdviceScenarios {
         nexus.follow(nexus.refused("nexus group create pair twice twice-2"), "group update");
 
         assertThat(nexus.ok("nexus pool show twice")).contains("192.0.2.53");
-        assertThat(nexus.follow(nexus.refused("nexus pool show pair"), "group show")).contains("twice-2");
+        assertThat(nexus.follow(nexus.refused("nexus pool show pair"), "group show"))
+                .contains("twice-2");
     }
 
     @Test

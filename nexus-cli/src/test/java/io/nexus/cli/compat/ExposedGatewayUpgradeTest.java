@@ -1,7 +1,5 @@
 package io.nexus.cli.compat;
 
-import java.util.Objects;
-import io.nexus.statemachine.model.PoolEntry;
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -11,9 +9,11 @@ import io.nexus.cli.advice.FollowsAdvice;
 import io.nexus.cli.advice.OperatorShell;
 import io.nexus.server.service.pool.PoolRequestValidator;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.model.PoolEntry;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,7 +59,8 @@ final class ExposedGatewayUpgradeTest {
         try (EmbeddedNode node = EmbeddedNode.single(work.resolve("restored"))) {
             node.caller().requireCommand("nexus restore --pool host", work.resolve("backup"));
 
-            PoolEntry host = await().atMost(TIMEOUT).until(() -> node.internals().pools().byId("host"), Objects::nonNull);
+            PoolEntry host =
+                    await().atMost(TIMEOUT).until(() -> node.internals().pools().byId("host"), Objects::nonNull);
             assertThat(host.spec().exclusions()).hasToString("[10.250.3.2, 10.250.3.1, 10.250.3.3]");
         }
     }

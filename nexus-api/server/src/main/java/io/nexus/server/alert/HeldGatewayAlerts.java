@@ -51,8 +51,9 @@ public final class HeldGatewayAlerts {
                         owner.id(),
                         "A subscriber of pool " + other.id() + " has " + gateway.address()
                                 + ", which is the default gateway of pool " + owner.id())
-                .setAdvice("The subscriber keeps the address for as long as the lease is renewed. Once pool " + other.id()
-                        + " excludes the address, end that session, or release the allocation if no session uses it.")
+                .setAdvice(
+                        "The subscriber keeps the address for as long as the lease is renewed. Once pool " + other.id()
+                                + " excludes the address, end that session, or release the allocation if no session uses it.")
                 .addCommands(Remedy.nexus("explain")
                         .operand(gateway.address())
                         .space(owner.space())

@@ -1,6 +1,5 @@
 package io.nexus.server.node;
 
-import io.nexus.server.alert.HeldGatewayAlerts;
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.grpc.Channel;
@@ -23,6 +22,7 @@ import io.nexus.server.alert.AlertService;
 import io.nexus.server.alert.BackupMonitor;
 import io.nexus.server.alert.CollisionAlerts;
 import io.nexus.server.alert.CollisionService;
+import io.nexus.server.alert.HeldGatewayAlerts;
 import io.nexus.server.alert.NodeAlerts;
 import io.nexus.server.alert.OldShareRooms;
 import io.nexus.server.alert.OverdueLeases;

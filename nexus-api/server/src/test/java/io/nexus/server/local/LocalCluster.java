@@ -1,6 +1,5 @@
 package io.nexus.server.local;
 
-import io.nexus.server.alert.HeldGatewayAlerts;
 import io.nexus.cluster.common.Warning;
 import io.nexus.cluster.membership.SteadyCluster;
 import io.nexus.cluster.membership.ring.ReplicationFactor;
@@ -27,6 +26,7 @@ import io.nexus.server.admin.verify.Verifications;
 import io.nexus.server.alert.AlertService;
 import io.nexus.server.alert.BackupMonitor;
 import io.nexus.server.alert.CollisionAlerts;
+import io.nexus.server.alert.HeldGatewayAlerts;
 import io.nexus.server.alert.NodeAlerts;
 import io.nexus.server.alert.OldShareRooms;
 import io.nexus.server.alert.OverdueLeases;

@@ -428,8 +428,8 @@ public final class ReportHandler {
     private void supersede(long commandId, UnitState lease, Reference reference) {
         long now = transaction.clockMillis();
         // The lease lasted until the loss, even if a slow clock dates the session earlier.
-        long knownUntil =
-                Math.max(input.lastKnownUseMillis(lease.row()) + 1, pool.lostWrites().intactUntilMillis());
+        long knownUntil = Math.max(
+                input.lastKnownUseMillis(lease.row()) + 1, pool.lostWrites().intactUntilMillis());
         long endedAt = Math.min(now, Math.max(knownUntil, report.beganAtMillis()));
         context.deduplicator.rememberEnd(lease, now);
         transaction.end(lease, null, EndReason.SUPERSEDED, endedAt);

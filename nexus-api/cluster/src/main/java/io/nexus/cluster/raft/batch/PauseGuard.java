@@ -1,8 +1,8 @@
 package io.nexus.cluster.raft.batch;
 
-import org.jspecify.annotations.Nullable;
 import io.nexus.cluster.raft.metrics.ConsensusMetrics;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Detects that the whole process was paused (SIGSTOP, a frozen virtual machine), and refuses writes for a short time

@@ -1,7 +1,5 @@
 package io.nexus.cluster.raft.workaround;
 
-import org.apache.ratis.util.DataQueue;
-import org.apache.ratis.server.leader.LogAppenderBase;
 import java.lang.reflect.Field;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
@@ -10,9 +8,11 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppenderBase;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.util.AwaitForSignal;
+import org.apache.ratis.util.DataQueue;
 import org.jspecify.annotations.Nullable;
 
 /**

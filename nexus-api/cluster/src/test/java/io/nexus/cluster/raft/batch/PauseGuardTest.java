@@ -57,7 +57,9 @@ class PauseGuardTest {
         assertThat(guard.refuses(at(9) - 1)).as("read before the first tick").isTrue();
         assertThat(guard.refuses(at(10) - 1)).isTrue();
         assertThat(guard.refuses(at(10))).isFalse();
-        assertThat(guard.refuses(at(0) + 1)).as("read before the pause, so its deadline is right").isFalse();
+        assertThat(guard.refuses(at(0) + 1))
+                .as("read before the pause, so its deadline is right")
+                .isFalse();
     }
 
     private long pauses() {

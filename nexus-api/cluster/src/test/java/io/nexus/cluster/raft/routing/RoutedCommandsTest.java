@@ -1,13 +1,13 @@
 package io.nexus.cluster.raft.routing;
 
-import io.nexus.cluster.raft.CommandRouter;
-import io.nexus.cluster.raft.Author;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nexus.cluster.error.Problem;
 import io.nexus.cluster.error.ProblemException;
+import io.nexus.cluster.raft.Author;
 import io.nexus.cluster.raft.CommandResult;
+import io.nexus.cluster.raft.CommandRouter;
 import io.nexus.cluster.raft.FakeLog;
 import io.nexus.cluster.raft.RaftGroupLog.LeaderStatus;
 import io.nexus.cluster.raft.SubmitFailure;
@@ -158,7 +158,8 @@ class RoutedCommandsTest {
         a.resumedAt(resumed);
         Command command = new Command.FindPool("p");
 
-        assertThat(problem(a.router().submit(1, 1, command, new Call(resumed, now + LONG.toNanos(), Author.NONE))).reason())
+        assertThat(problem(a.router().submit(1, 1, command, new Call(resumed, now + LONG.toNanos(), Author.NONE)))
+                        .reason())
                 .isEqualTo(Reason.NODE_STARTING);
         assertThat(logA.proposals()).isEmpty();
         assertThat(answer(a.submit(2, LONG))).isEqualTo("2@1");

@@ -180,7 +180,9 @@ final class RoutingNode implements AutoCloseable, RaftGroupView, Peers {
     /** Records a pause that ended at this time, and that the process has been running since. */
     void resumedAt(long nanos) {
         pauses.tick(nanos - TimeUnit.MINUTES.toNanos(1));
-        for (long tick = nanos; tick - System.nanoTime() < PAUSES.refusalPeriod().toNanos(); tick += TimeUnit.SECONDS.toNanos(1)) {
+        for (long tick = nanos;
+                tick - System.nanoTime() < PAUSES.refusalPeriod().toNanos();
+                tick += TimeUnit.SECONDS.toNanos(1)) {
             pauses.tick(tick);
         }
     }

@@ -105,7 +105,8 @@ public final class CallContext implements CommandRouter.Origin {
 
     /** Returns the same caller's context for a step with its own deadline, such as a rollback. */
     public CallContext withDeadline(long stepDeadlineNanos) {
-        return new CallContext(caller, author, role, fence, receivedNanos, stepDeadlineNanos, OptionalLong.empty(), false);
+        return new CallContext(
+                caller, author, role, fence, receivedNanos, stepDeadlineNanos, OptionalLong.empty(), false);
     }
 
     /** Returns a context whose commands may wait for fuller batches, for this time in total. {@link #withDeadline} ends that. */

@@ -1,8 +1,8 @@
 package io.nexus.server.service.directory;
 
-import io.nexus.cluster.common.Remedy;
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
+import io.nexus.cluster.common.Remedy;
 import io.nexus.cluster.error.Problem;
 import io.nexus.cluster.raft.CommandRouter;
 import io.nexus.server.service.CommandIds;

@@ -1,25 +1,25 @@
 package io.nexus.cluster.raft.workaround;
 
-import org.apache.ratis.server.leader.LeaderState;
-import org.apache.ratis.util.Timestamp;
-import org.apache.ratis.server.raftlog.RaftLogIOException;
-import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.server.leader.FollowerInfo;
-import org.apache.ratis.server.RaftServer;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.lang.reflect.Proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nexus.cluster.membership.TestCluster;
 import io.nexus.cluster.raft.HostedGroup;
 import io.nexus.cluster.raft.TestNode;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.util.Timestamp;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -75,7 +75,10 @@ class PurgedEntryIntegrationTest {
                 return method.equals("getStartIndex") && isPurged.get() ? first + 2 : null;
             });
             PromptAppender interrupted = new PromptAppender(
-                    intercept(RaftServer.Division.class, group.division(), (method, arguments) -> method.equals("getRaftLog") ? purging : null),
+                    intercept(
+                            RaftServer.Division.class,
+                            group.division(),
+                            (method, arguments) -> method.equals("getRaftLog") ? purging : null),
                     intercept(LeaderState.class, appender.getLeaderState(), (method, arguments) -> {
                         if (method.equals("newAppendEntriesRequestProto")) {
                             arguments[0] = appender.getFollower(); // Ratis casts it to its own class
@@ -85,15 +88,19 @@ class PurgedEntryIntegrationTest {
                     intercept(FollowerInfo.class, appender.getFollower(), (method, arguments) -> switch (method) {
                         case "getNextIndex" -> first;
                         case "getSnapshotIndex" -> first - 1;
-                        case "getLastRpcResponseTime", "getLastHeartbeatSendTime", "getLastRpcSendTime" -> Timestamp.currentTime();
+                        case "getLastRpcResponseTime", "getLastHeartbeatSendTime", "getLastRpcSendTime" ->
+                            Timestamp.currentTime();
                         default -> null;
                     }),
                     Appenders.field(appender, "commitDelay", CommitIndexDelay.class),
                     Appenders.field(appender, "guard", ElectionGuard.class));
 
-            assertThat(interrupted.newAppendEntriesRequest(0, false)).as("a purge between two entries").isNull();
+            assertThat(interrupted.newAppendEntriesRequest(0, false))
+                    .as("a purge between two entries")
+                    .isNull();
             assertThat(isPurged).isTrue();
-            assertThat(interrupted.newAppendEntriesRequest(0, false).getEntriesList()).isNotEmpty();
+            assertThat(interrupted.newAppendEntriesRequest(0, false).getEntriesList())
+                    .isNotEmpty();
         }
     }
 
@@ -103,9 +110,10 @@ class PurgedEntryIntegrationTest {
     }
 
     private static <T> T intercept(Class<T> type, T real, Interceptor interceptor) {
-        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
-            Object result = interceptor.call(method.getName(), arguments);
-            return result == null ? method.invoke(real, arguments) : result;
-        }));
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+                    Object result = interceptor.call(method.getName(), arguments);
+                    return result == null ? method.invoke(real, arguments) : result;
+                }));
     }
 }
