@@ -6,6 +6,8 @@ import java.util.function.LongSupplier;
 /**
  * A progress bar that is redrawn in place on a terminal. Redirected output stays quiet for the first second, then gets
  * one line every ten seconds and a final line. Not thread-safe.
+ *
+ * <p>Unlike a library's bar, it needs no thread and no terminal library.
  */
 public final class ProgressBar {
     private static final int WIDTH = 32;

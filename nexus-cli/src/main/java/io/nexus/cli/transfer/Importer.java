@@ -26,6 +26,8 @@ import java.util.TreeMap;
 /**
  * Compares the validated rows of a file with the cluster, and applies them unless the import is a dry run. Both modes make
  * the same plan from linearizable reads, and an import writes only what the plan accepts.
+ *
+ * <p>The plan repeats the allocator's rules, so {@code ImporterTest} compares the two on random clusters.
  */
 public final class Importer {
     /** A smaller difference may be the delay of a response. */

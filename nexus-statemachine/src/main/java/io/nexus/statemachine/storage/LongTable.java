@@ -4,6 +4,8 @@ package io.nexus.statemachine.storage;
  * A hash map from any long to a positive long, stored in two flat arrays. A slot takes 16 bytes, and at most two thirds
  * of the slots are used. The table uses linear probing, needs no tombstones, and halves itself when it is less than a
  * sixth full, so memory is returned after a burst of commands. Single-threaded.
+ *
+ * <p>Agrona's maps would shrink only on an explicit call.
  */
 public final class LongTable {
     private static final int CAPACITY_MIN = 64;

@@ -13,7 +13,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Splits a written time into its date, time of day and zone, and combines their values into an instant. */
+/**
+ * Splits a written time into its date, time of day and zone, and combines their values into an instant.
+ *
+ * <p>A {@code DateTimeFormatter} pattern for every combination of these parts would be longer than the code that splits them.
+ */
 final class CalendarText {
     private static final Pattern SPACES = Pattern.compile("[\\s\\h]+");
     /** The brackets of an Apache log, or quotes that were copied with the time. */

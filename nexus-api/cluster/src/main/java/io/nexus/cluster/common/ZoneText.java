@@ -14,7 +14,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Parses the zone within a time: an offset, a region such as {@code Europe/Berlin}, or an abbreviation. */
+/**
+ * Parses the zone within a time: an offset, a region such as {@code Europe/Berlin}, or an abbreviation.
+ *
+ * <p>{@code DateTimeFormatter} would pick one meaning of an ambiguous abbreviation such as IST, which Nexus must refuse.
+ */
 final class ZoneText {
     /** An offset decides alone. A mail comment, a bracketed region or an abbreviation may follow it. */
     private static final Pattern OFFSET =

@@ -17,7 +17,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes {@link Meters} in the Prometheus text format 0.0.4. Stateless; a scrape takes milliseconds. */
+/**
+ * Writes {@link Meters} in the Prometheus text format 0.0.4. Stateless; a scrape takes milliseconds.
+ *
+ * <p>The writer of the Prometheus client 1.10.0 spells the bucket {@code le="1"} as {@code le="1.0"}, which Prometheus 2 stores as
+ * another series. It would also replace only the printing, and need code that converts the meters to its types.
+ */
 public final class PrometheusText {
     public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 

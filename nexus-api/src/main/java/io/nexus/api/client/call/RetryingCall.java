@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe: events arrive from the application, the network and the timer. The lock is never held while a
  * callback runs.
+ *
+ * <p>gRPC's own retries cannot replace this class, because they neither choose nodes nor track unknown outcomes.
  */
 final class RetryingCall<Q, R> implements Attempt.Listener<Q, R>, Runnable {
     /** Error reasons that concern the whole node, which is then avoided for all calls. */

@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A node's gRPC address.
  *
+ * <p>Guava's class accepts an address without a port and an IPv6 address without brackets, so using it would save no check.
+ *
  * @param host a host name, an IPv4 address, or an IPv6 address without brackets
  */
 public record HostAndPort(String host, int port) {

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Presents the client certificate in a pair of PEM files, which it reads for each handshake. Each version of the pair
  * has its own alias, so a handshake never combines a certificate with the key of another version. Thread-safe.
+ *
+ * <p>It keeps the last pair whose key fits the certificate. gRPC's {@code AdvancedTlsX509KeyManager}, which the node uses, polls at
+ * most once a minute and does not check the pair.
  */
 public final class FileKeyManager extends X509ExtendedKeyManager {
     private record Version(String alias, List<X509Certificate> chain, PrivateKey key) {}

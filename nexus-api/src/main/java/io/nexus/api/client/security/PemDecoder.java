@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The server's decoder is strict: it refuses a truncated block, a stray character in a block and a second key. The
  * client's decoder for certificates and keys is lenient and skips these.
+ *
+ * <p>{@code CertificateFactory} reads no private keys, and refuses a file that has a key beside its certificates. Bouncy Castle
+ * would add 9.5 MB to the client.
  */
 public final class PemDecoder {
     private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]{1,40})-----");

@@ -19,6 +19,8 @@ import java.util.stream.Stream;
 /**
  * Reads the rows of selected tables from the INSERT, REPLACE and COPY statements of a MySQL, MariaDB, PostgreSQL or SQLite
  * dump. It passes on the values of other tables one by one, and skips all other statements.
+ *
+ * <p>JSqlParser cannot replace this class, because it lacks {@code COPY ... FROM stdin}, which {@code pg_dump} writes.
  */
 public final class SqlDump {
     private static final int TABLES_MAX = 256;

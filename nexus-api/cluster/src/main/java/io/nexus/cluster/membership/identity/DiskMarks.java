@@ -49,6 +49,8 @@ import org.slf4j.LoggerFactory;
  * disk does not prevent the write. Each block holds a length, a CRC32C and a {@code KeptMarks} message.
  *
  * <p>Thread-safe. Only {@link #open} and {@link #advance} block on disk.
+ *
+ * <p>Log positions cannot reveal a rollback, because a new leader legitimately truncates logs.
  */
 public final class DiskMarks {
     private static final Logger LOG = LoggerFactory.getLogger(DiskMarks.class);

@@ -37,6 +37,9 @@ import org.slf4j.LoggerFactory;
  * membership state that it expects, and the state machine rejects it if that has changed.
  *
  * <p>Runs on its own thread. {@link #warnings} may be called from any thread.
+ *
+ * <p>A segment has one move at a time, and repairs precede balancing. A dead node is not replaced at once, because most return
+ * within minutes. Adding its replacement before removing its replica would raise the quorum to three.
  */
 public final class Rebalancer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Rebalancer.class);

@@ -15,6 +15,9 @@ import java.util.Optional;
  * <p>The ring grows only while every member is up. A member that is down may have {@code cluster.segments} in its configuration, or the
  * new node may be its replacement, and a segment is never removed. The earlier segments must be healthy too, so that a fault which keeps
  * one new Raft group from starting does not affect several.
+ *
+ * <p>A new segment is logged together with its first voters, and only they bootstrap its Raft group. A node that became a voter
+ * later would start a second, empty history, and a single first voter would leave the first writes on one disk.
  */
 record RingGrowth(TargetPlacement targetPlacement) {
     /** Returns the command that adds the next segment; empty if none is needed or allowed now. */

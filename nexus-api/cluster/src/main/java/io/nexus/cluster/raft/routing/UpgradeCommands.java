@@ -10,6 +10,11 @@ import io.nexus.statemachine.model.FeatureLevel;
  * The commands that a cluster accepts below {@link FeatureLevel#LOWEST_SERVED}. They are those without which it could not answer
  * lookups, make a backup or finalize its upgrade, even after it has lost nodes. All of them belong to the meta group, so no
  * lease changes before the upgrade is finalized.
+ *
+ * <p>Serving every level instead would need a variant of the services for each release, each with its known faults and its own
+ * upgrade tests. Refusing to start on old data would stop lookups, and force users through every release. Below that level, {@code
+ * ExpiryScheduler} proposes nothing, because no holder can renew. After finalizing, {@code SegmentBatcher} accepts no other command
+ * until the leader's {@code SetLimits} has raised the segment's level.
  */
 public final class UpgradeCommands {
     private UpgradeCommands() {}

@@ -8,7 +8,13 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A RADIUS packet (RFC 2865, section 3). {@link PacketSigner} authenticates it. Immutable. */
+/**
+ * A RADIUS packet (RFC 2865, section 3). {@link PacketSigner} authenticates it. Immutable.
+ *
+ * <p>No library replaces this codec. tinyradius-netty 3.3.0 is under the LGPL. aaa4j 0.4.0 does not compute the Request
+ * Authenticator of a Disconnect-Request (RFC 5176), and does not know the encrypted MPPE keys (RFC 2548) that a proxy must encrypt
+ * again. Both reject a packet with padding, which RFC 2865 tells a server to ignore.
+ */
 public final class RadiusMessage {
     public static final int ACCESS_REQUEST = 1;
     public static final int ACCESS_ACCEPT = 2;

@@ -21,6 +21,9 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>gRPC has one size limit for all methods, and none of its public interfaces shows the length that a message
  * announces. This class therefore uses the internal protocol negotiator to put a {@link RequestFrameListener} in front
  * of gRPC's own listener on each connection.
+ *
+ * <p>{@code InboundLimitsTest} guards that internal interface at each upgrade of gRPC. A page of a session table beyond the limit is
+ * refused instead of being left unread, because every unread call could still fill its flow-control window of 1 MiB.
  */
 public final class InboundLimits {
     /**

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * Gives typed access to the JSON object in a request body. Values are never coerced, so a client's mistake causes an
  * error. A null field counts as missing. Fields that the route does not read are ignored unless it calls
  * {@link #rejectUnknownFields}. Every error is a {@code ProblemException} that names the field. Not thread-safe.
+ *
+ * <p>Data binding cannot replace this class, because routes differ in aliases and strictness, and PATCH needs the names that were
+ * sent.
  */
 public final class JsonFields {
     private static final int DEPTH_MAX = 32;
