@@ -34,6 +34,12 @@ import java.util.stream.Collectors;
  * Handles Accounting-On and Accounting-Off: the sessions that the BNG had before are over. A first round asks every pool
  * which BNGs the packet may mean, and when the packet was first seen. A second round ends the sessions of those that it
  * certainly means. For a large BNG it only queues that work in the segments. Thread-safe, never blocks.
+ *
+ * <p>An ambiguous packet leaves the leases to expire: one that matches several BNGs, equals one of the last ten minutes, or is
+ * dated before the session because the BNG's clock starts in 1970. The same holds for a session that sent accounting in the second
+ * of the restart, or up to five seconds before a restart whose Accounting-On came late. A delayed packet with neither
+ * Acct-Delay-Time nor Event-Timestamp also ends the sessions that began after the restart, which get their leases back with their
+ * next accounting packets.
  */
 final class BngRestarts {
     private static final int POOLS_IN_FLIGHT_PER_SEGMENT = 16;

@@ -46,6 +46,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Carries out the {@link LoginPlan} of one login. It asks the pools for the leases, which may be in different Raft groups, and
  * rolls them back if the login fails.
+ *
+ * <p>Each attempt has its own pending entry in a lease, so a rollback cannot undo a retransmission that has succeeded. No leader
+ * sees all pools of a pool group, so a login whose user name has a lease in the group first waits for a read barrier in each of
+ * them, for at most half of the request's time.
  */
 record LineLogin(
         LineLeaseService leases,

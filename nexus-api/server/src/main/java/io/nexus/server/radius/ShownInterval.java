@@ -10,7 +10,12 @@ import io.nexus.statemachine.model.PoolEntry;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Finds the interval at which a BNG has been seen to send its Interim-Updates. Pure. */
+/**
+ * Finds the interval at which a BNG has been seen to send its Interim-Updates. Pure.
+ *
+ * <p>An interval counts as shown if half of up to 16 recent gaps between two accounting packets of a session agree on it. Each
+ * node keeps the result in memory. If the BNG obeys the Access-Accept, only shadow mode shows the BNG's own setting.
+ */
 final class ShownInterval {
     private ShownInterval() {}
 

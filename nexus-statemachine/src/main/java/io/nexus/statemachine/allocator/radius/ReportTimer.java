@@ -28,6 +28,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the timing of one report: to its session, and to the row of its BNG. Lives for one command.
+ *
+ * <p>A packet was sent at the earlier of the times that Acct-Delay-Time and Event-Timestamp give. The timestamp is corrected by
+ * the clock error of the session's Start, and ignored if it is more than 30 days old. A Start that seems more than five seconds
+ * newer than its own Stop counts as a reuse of the session id, so the lease stays until it expires.
  */
 final class ReportTimer implements SessionTimer {
     private static final long RECLAIM_SECONDS_MAX = TimeUnit.DAYS.toSeconds(2);

@@ -29,7 +29,13 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the {@link AddressSelector} which {@linkplain SuspectAddresses suspect addresses} the current command may take. */
+/**
+ * Tells the {@link AddressSelector} which {@linkplain SuspectAddresses suspect addresses} the current command may take.
+ *
+ * <p>A request that has to take a suspect address gets, in this order: one of its own user name that did not visibly belong to
+ * another line, the oldest probable end, the oldest inferred end, and one that is withheld for its user name although the line
+ * seems to be another. An address that the pool holds for the user name from a later lease goes before all of these.
+ */
 public final class SuspectSelector {
     /** The number of the oldest probable ends among which a request looks for one in its BNG's blocks. */
     private static final int BLOCK_CANDIDATES_MAX = 256;

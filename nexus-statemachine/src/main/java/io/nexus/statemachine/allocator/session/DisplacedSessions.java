@@ -27,6 +27,10 @@ import java.util.Objects;
  * <p>{@link LineRule#NEWER_LOGIN} displaces a started session in the same way.
  *
  * <p>Only a login of feature level 3 displaces a session, so the rules need no check of the level.
+ *
+ * <p>If only one of the lines sends accounting, the other is refused, even at a re-authentication. If both do, that is a conflict
+ * even if the packets omit the address, and either line may be refused when it reconnects. A login never takes over the address of
+ * another user, an address in conflict, or an imported lease for which no accounting has arrived.
  */
 public final class DisplacedSessions {
     private static final Comparator<AccountingSession> PRECEDENCE = Comparator.comparing(

@@ -38,6 +38,9 @@ import java.util.List;
  *
  * <p>A login without proof gets a further address. A node therefore limits equal logins that never start
  * ({@code UnstartedLogins}).
+ *
+ * <p>A lease remembers only the latest port of its line. A line that returns to a BNG at which it has left a session without a
+ * Stop may therefore be taken for another line.
  */
 public class LineMatcher {
     /** A BNG sends the Start of an accepted login, and its retransmissions, within this time. */

@@ -31,6 +31,15 @@ import org.jspecify.annotations.Nullable;
  * WRONG_IDENTITY, UNUSED_LEASE, TOO_MANY_LINES, CHANGED_ADDRESS, FURTHER_LEASE, FIRST_LEASE.
  *
  * <p>The last three lead to an ordinary allocation, which refuses a static address that another lease has.
+ *
+ * <p>The one-line policy does not reject a request that may belong to an active session. After an Accounting-On, that includes the
+ * request of a reconnecting line if it has no session id. To find a first line in the ISP's other pools, a node reads only its own
+ * replica.
+ *
+ * <p>While another line's accounting contains a lease's address, the holder gets a new address when it reconnects, because a new
+ * session on the old one would prolong the conflict. A running session that re-authenticates with its id keeps the address. So
+ * does the holder of a static or permanent address, unless that allocation comes from a backup: the other line may then have got
+ * the address rightfully, and the holder is refused.
  */
 public class LoginRules {
     /** The most lines of one user name in one pool, for a login that reads them all. */

@@ -21,6 +21,13 @@ import java.util.Objects;
  * Decides whether the session of an accounting report belongs to the line of a lease. Pure.
  *
  * <p>{@link #match} tries the strongest evidence first: the session, then the line, and last the reported address with the user name.
+ *
+ * <p>Without Class or a known session id, three cases are uncertain. First, several users may share a Calling-Station-Id, port or
+ * tunnel endpoint. If Bob's packet has Ann's address, it is a conflict only if his session is older than her lease. Otherwise it
+ * counts as her session under another name, because a RADIUS server may rewrite user names. Second, after a change of the remote
+ * id, a packet matches only if it has the line's MAC address and its NAS-Port or IP address, because it may come from a similar
+ * line behind another access node. Third, if lines at two BNGs have the same user name, MAC address and port, a packet with one
+ * address may extend the other line's lease of the other address family, because the packets of a standby BNG look the same.
  */
 public class ReportMatcher extends SessionMatcher {
     private static final long LOGIN_TO_START_MILLIS_MAX = 60_000;

@@ -14,7 +14,17 @@ import io.nexus.statemachine.rows.Suspicion;
 import java.util.Objects;
 import java.util.function.Function;
 
-/** Decides what a report may do to a lease that the {@link ReportMatcher} has compared it with. Pure. */
+/**
+ * Decides what a report may do to a lease that the {@link ReportMatcher} has compared it with. Pure.
+ *
+ * <p>A Stop without Class can follow a missed Start. For example, a line's IPv6 session starts while the IPv4 pool has no leader,
+ * and its IPv4 session stops a minute later. The IPv4 lease knows of no other session, although the line still has the address. If
+ * the lease dates from a period in which accounting may have been missed, or from the ten minutes before it, such a Stop up to one
+ * lease time after that period keeps the address even from the other lines of the user name, and the history has a warning. Two
+ * such periods count as one if they are less than {@code leases.silent_bng_max} apart.
+ *
+ * <p>For ten minutes after a session's first Stop, any further packet of that session counts as late, and creates no lease.
+ */
 public class ReportRules {
     protected final SessionReport report;
     private final ReportMatcher matcher;

@@ -33,6 +33,10 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>No session lapses while a node is out of touch, or for a lease time afterwards.
+ *
+ * <p>The other Interim-Updates must belong to the same pool, unless the BNG has at most 32 leases there; those for the other pools
+ * of its credential then count too. A pool tracks up to 32 paths for each BNG. For example, with a lease time of an hour, the
+ * sessions that ended during an outage of a day lapse 50 to 90 minutes after that outage.
  */
 public class SessionLiveness {
     public static final int REPORTS_PER_LEASE = 3;

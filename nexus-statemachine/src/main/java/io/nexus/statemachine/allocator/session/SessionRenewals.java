@@ -24,6 +24,12 @@ import org.jspecify.annotations.Nullable;
  * <p>A BNG may also name a line's previous address in a new login, as a hint (RFC 2865, section 5.8). If the previous session's
  * Stop has not arrived, that login looks like a renewal. A renewal is therefore {@linkplain #isUnconfirmed unconfirmed} until
  * the session reports again.
+ *
+ * <p>An unconfirmed renewal has these effects. A Stop or Accounting-On that is dated before the request leaves the lease, because
+ * the request may have begun a new session. After a Stop that was sent less than 30 seconds after the request, the lease waits for
+ * a Start. A later Stop ends the lease, but leaves the address suspect for one lease time, because a server may have buffered that
+ * Stop without stating the delay. If a new session starts and the previous Stop is lost, the lease lists both sessions until the
+ * previous one expires.
  */
 public final class SessionRenewals {
     /** Puts the session that has reported last after all other sessions and waiting logins. */

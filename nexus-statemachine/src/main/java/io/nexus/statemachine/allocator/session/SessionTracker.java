@@ -20,6 +20,15 @@ import org.jspecify.annotations.Nullable;
  * <p>A login keeps the lease until a session claims it. A missed claim only keeps an address allocated until the login
  * lapses, but a wrong claim lets a Stop free an address that is in use. The rules therefore make no claim in a doubtful
  * case.
+ *
+ * <p>A lease therefore stays until it expires if Acct-Link-Count shows links whose Stops it has not seen, or if the login had no
+ * session id and each session so far may be only a part of the connection. The latter is so for a session with
+ * Acct-Multi-Session-Id that has sent neither Acct-Link-Count nor an Interim-Update, and for a session with only IPv6 after an
+ * IPv4 login.
+ *
+ * <p>After the pool's lease time has been shortened, a report extends an older session by twice the time since its previous
+ * report, plus a third of the new lease time. For example, after a change from 3600 s to 180 s, an Interim-Update that arrives
+ * after 1,200 s extends the lease by 2,460 s.
  */
 public final class SessionTracker {
     /** Covers whole-second session times and the clock difference between the RADIUS server and the Raft leader. */

@@ -14,6 +14,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The acknowledged BNG restarts whose sessions a segment has not all ended yet. Each <em>part</em> concerns one BNG in one pool.
  * Single-threaded, but any thread may call {@link #isEmpty}.
+ *
+ * <p>The queue holds 1,024 parts, and a packet takes up to two for each BNG and pool. If it is full, the node responds only after
+ * it has ended all the leases. A restore or a forced recovery discards the queue, so its leases then stay until they expire.
+ *
+ * <p>Logins and accounting packets first apply a queued restart to their own leases. The remaining leases can still make a full
+ * pool refuse an API request. They can also refuse a login whose user name has more than 32 lines or an imported lease, or whose
+ * lease the one-line policy finds in another pool.
  */
 public final class RestartQueue {
     static final int PARTS_MAX = 1_024;

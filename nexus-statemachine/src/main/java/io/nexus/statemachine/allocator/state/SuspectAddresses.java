@@ -40,6 +40,16 @@ import org.roaringbitmap.RoaringBitmap;
  * a login selects it                  see {@code SuspectSelector}
  * silent_bng_max passes               see {@code ReleaseHandler}
  * </pre>
+ *
+ * <p>A new lease of the address does not show that the earlier sessions have ended. While one of them may be active, the Stop of
+ * the new lease counts as PARTIAL_STOP, and the address is suspect again until the first suspicion would have ended. For example,
+ * Ann's address becomes suspect on Monday, a full pool gives it to Bob on Wednesday, and his session stops on Thursday. It is then
+ * suspect until the next Monday. A suspicion also outlasts an unconfirmed offer and a reservation.
+ *
+ * <p>The cause RELEASED differs, because the caller expects the lease to be gone. A new lease ends that suspicion, and so does
+ * shrinking the pool once the address is no longer withheld, at 1,024 addresses every two seconds. If an offer of the address is
+ * not confirmed, or a login takes it and then fails in another pool, the cause becomes NO_START. Only an offer to the last holder
+ * during the hold or quarantine begins the suspicion and the hold again instead.
  */
 public final class SuspectAddresses {
     /** Bounds the size of a batch's change set. */

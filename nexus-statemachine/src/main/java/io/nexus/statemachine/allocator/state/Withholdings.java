@@ -28,6 +28,10 @@ import org.jspecify.annotations.Nullable;
  * an operator has released its silent BNG           no time, because nothing further will be heard
  * its session has sent a Stop                       no time, because withholding after everyday Stops would fill the pool
  * </pre>
+ *
+ * <p>If the pool has no other session of the BNG, its Interim-Updates for other pools count. Without any, the first two waits end
+ * after one day. Late accounting packets look like a longer interval, so they lengthen a wait of 1.5 intervals to at most half of
+ * the lease time.
  */
 public record Withholdings(BatchTransaction transaction) {
     /** The most addresses without a Start that one user name withholds, so that one router cannot block a pool. */

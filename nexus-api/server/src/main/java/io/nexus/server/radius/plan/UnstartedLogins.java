@@ -16,6 +16,10 @@ import java.util.function.Predicate;
 /**
  * Finds, in the local replica, a user name's leases whose logins no Start has followed. Their accounting may be lost, so
  * their addresses are never reused for another login. Pure.
+ *
+ * <p>A health check, such as {@code radtest}, gathers such leases. Once four of a name have waited 30 seconds, further equal
+ * logins are accepted with a Reply-Message and no address. That applies only if the request has no Acct-Session-Id, no
+ * Framed-Protocol and no line attribute but NAS-Port, and no pool knows of accounting from its sender.
  */
 public record UnstartedLogins(LoginPlan.Request request) {
     /** A login sees the leases of this many identities even if its name has thousands. */

@@ -12,6 +12,9 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Nothing waits on a node that has too few reports to share an entry, or enough requests to fill its batches anyway.
  * Neither does a report that is late already, or whose {@link SenderWindow} is too small. Only the endpoint's thread uses it.
+ *
+ * <p>In figures, nothing waits below 15 or above 1,280 reports a second, or above 80 logins a second. Reports from {@code
+ * rlm_rest} never wait, because each would block a FreeRADIUS thread.
  */
 final class ReportDeferral {
     static final long CYCLE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);

@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * factory settings repeat both. The source of a copied report is the AAA server, so such rows join the BNG with equal NAS attributes.
  * The rows of a gateway id on the API join the only RADIUS BNG with that name or address, because a release covers both.
  * If several scopes use that id, {@link GatewayIdSurvey} divides its rows, and the resulting BNGs join no other.
+ *
+ * <p>A session from shadow mode counts for the BNG with the same NAS attributes. If several have them, it counts for the one whose
+ * source address is its NAS address, and otherwise such sessions form a BNG of their own.
  */
 public final class BngSurvey {
     private static final int INTERVALS_WITHOUT_INTERIM_UPDATE = 3;
