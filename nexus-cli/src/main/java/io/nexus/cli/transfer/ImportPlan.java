@@ -31,6 +31,11 @@ import org.jspecify.annotations.Nullable;
  * Predicts the outcome of the rows of one pool by the allocator's rules. The caller passes each allocation of the pool to
  * {@link #compare}, and then calls {@link #decide} and {@link #applySubscriberLimit}. The plan retains only allocations
  * that are in the way of a row. A row that it finds conflicting is never sent to the cluster.
+ *
+ * <p>In a pool that is learning, a session's row gets an address that is free, on hold or suspect even if the pool drains or the
+ * subscriber is at its limit. It replaces an unverified lease of another holder on its address, and one of its own holder on
+ * another address, which then becomes suspect. The plan judges a lease by {@code last_renewed}, and the pool's leader has the last
+ * word.
  */
 final class ImportPlan {
     /**

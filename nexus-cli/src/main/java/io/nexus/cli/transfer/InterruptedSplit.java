@@ -12,7 +12,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Finishes the {@linkplain PoolSplit split} that an import of an earlier version has left in its journal. Blocks. */
+/**
+ * Finishes the {@linkplain PoolSplit split} that an import of an earlier version has left in its journal. Blocks.
+ *
+ * <p>The split is completed if the old pool is already deleted, and otherwise undone. Each lease starts its lease time again. If
+ * another user's session has one of the addresses by then, the import stops and keeps the journal until the operator releases that
+ * address.
+ */
 public final class InterruptedSplit {
     private final NexusClient client;
     private final Path receiptsFile;

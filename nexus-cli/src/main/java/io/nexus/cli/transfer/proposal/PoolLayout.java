@@ -19,6 +19,10 @@ import java.util.stream.Collectors;
 /**
  * Divides the parts of one address space among pools. Pools cannot overlap, and an import moves no allocation. A part
  * inside a pool of an earlier import therefore goes to that pool, and any other part joins a neighbour of the same name if it can.
+ *
+ * <p>A further pool starts at another subnet, after another name's addresses, after a wide gap, and after 768 separate ranges (384
+ * for IPv6). A guessed pool spans at most an aligned block of 4,096 IPv4 addresses. If two files give one address to different
+ * names, the earlier file wins.
  */
 final class PoolLayout {
     /** A pool has at most 2^32 addresses or prefixes. */

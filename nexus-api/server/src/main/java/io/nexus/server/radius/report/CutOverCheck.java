@@ -23,6 +23,10 @@ import java.util.stream.Stream;
  * Lists the obstacles to a cut-over, which is the moment when Nexus replaces the old allocator. Nexus could then give
  * away the address of any session that it does not know. Every session reports once in its BNG's interim interval, so
  * Nexus knows them all if it has missed nothing for one interval, and has met no new session in an Interim-Update.
+ *
+ * <p>A BNG is blocked by NO_POOL if a user of its copied accounting would get no pool. That is judged by the pools of the proxy
+ * entry that covers the NAS address, or else of the shadow entry: all must exist, and one must serve IPv4 if the user has an IPv4
+ * address. A user whom a {@code no_address} rule of that entry matches needs no pool.
  */
 final class CutOverCheck {
     private static final int NAMES_MAX = 5;

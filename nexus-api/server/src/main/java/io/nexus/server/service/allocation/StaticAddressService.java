@@ -31,6 +31,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Moves and ends {@linkplain StaticOrigin static addresses}. It finds them in the local replicas, and their leaders check
  * each change again. Thread-safe; never blocks.
+ *
+ * <p>A variant of the name takes the address over with its lease and origin, and any other name makes the origin a reply. Before a
+ * login is refused with ADDRESS_RESERVED, the replica catches up and the move is tried once more. If it does not catch up in time,
+ * a later login moves the address.
  */
 public final class StaticAddressService {
     private final PoolGroupAccess access;

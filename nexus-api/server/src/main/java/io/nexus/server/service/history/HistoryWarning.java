@@ -3,7 +3,17 @@ package io.nexus.server.service.history;
 import io.nexus.statemachine.rows.Doubt;
 import java.time.Instant;
 
-/** Says that a pool's history of the queried address may be wrong or incomplete for a period. */
+/**
+ * Says that a pool's history of the queried address may be wrong or incomplete for a period.
+ *
+ * <p>A period is MISDATED if the time in the segment's log differed from the real time, all nodes were off, an entry from a backup
+ * ends after the restore, or a session without a lease sent an Event-Timestamp more than 30 seconds older than its Acct-Delay-Time
+ * implies. It is SUSPECT while a suspect address had no sign that its session had ended, around a collision, for {@code
+ * leases.silent_bng_max} after a session without a lease has stopped its accounting, while the silent API BNG of an earlier holder
+ * may use the address, and while a session table protects it for another session. Neither a collision nor a table says when the
+ * session began, so those periods begin at the end of the previous entry. A pool stores up to 64 periods that concern all its
+ * addresses, and beyond that merges the closest.
+ */
 public record HistoryWarning(String poolId, Doubt doubt) {
 
     public String message() {

@@ -15,6 +15,8 @@ import java.util.Map;
 /**
  * Refuses, with a retryable error, the requests that could take an address or be lost during a {@linkplain SplitMarks split}.
  * The local catalogue may lag, so a closed pool's segment also checks requested addresses and reservations. Never blocks.
+ *
+ * <p>Accounting passes, and so do the import's own requests, whose ids start with {@code import-split-}.
  */
 public final class SplitFence {
     private SplitFence() {}
