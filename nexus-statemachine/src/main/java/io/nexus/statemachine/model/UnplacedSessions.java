@@ -10,6 +10,8 @@ import java.util.stream.Stream;
  * The sessions of a table that no pool has taken, for example because a restore has undone the growth of their pool. Their
  * addresses are in use, so a pool that later gains one of them has to wait for that BNG's table. Needs feature level 5.
  *
+ * <p>A BNG's row keeps the prefixes of its last two tables, so that one wrong table erases none.
+ *
  * @param count the number of sessions
  * @param served how many of them have an address that Nexus has given out or has had in a pool. The others may simply come
  *     from a local pool of the BNG.

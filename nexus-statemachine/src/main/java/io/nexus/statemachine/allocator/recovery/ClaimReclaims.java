@@ -41,6 +41,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Applies the {@link Reclaim} of a BNG whose lease may have ended without proof, for example while the BNG was cut off. A
  * {@link ReclaimRule} decides. Lives for one command.
+ *
+ * <p>The log positions and generations of lost writes mean nothing, so {@code last_renewed} orders the reclaims after a loss. If
+ * the order is unclear, both sessions continue.
  */
 public record ClaimReclaims(
         BatchTransaction transaction,

@@ -25,6 +25,9 @@ import java.util.function.Predicate;
  *
  * <p>The pool cannot know who began to use it in the lost period, so it awaits two complete tables (one at feature level 4) of every BNG
  * that calls to synchronize. While the pool is WATCHING, only the requests of BNGs wait for those tables.
+ *
+ * <p>A learning pool gives a BNG no unverified address, even if the request names it, because a table may still list that
+ * address. A rebuilt segment begins no session until its recovery is complete, because its pools do not learn before then.
  */
 public final class TableEvidence {
     private final LearningPhases phases;

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  *       somebody else has ended it, it is settled after {@code silent_bng_max}.
  * </ol>
  *
+ * <p>A probable end is judged again after one lease time, because the BNG may have been cut off just after it. A release that is
+ * no proof waits for two, because the session that it may have ended has not reached its deadline.
+ *
  * @param bngs returns the pool's row for a BNG
  * @param deadlines returns a claim's deadline, with the time that it gets back from clock steps
  */

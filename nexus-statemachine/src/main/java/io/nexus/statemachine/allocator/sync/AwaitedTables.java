@@ -28,6 +28,11 @@ import org.roaringbitmap.RoaringBitmap;
  * the growth of a pool, so a BNG lists sessions outside all pools. If the operator now repeats the growth, the new addresses wait
  * until that BNG's table has given those sessions their leases. The rule compares two address plans, so it equally covers a
  * new pool and an exclusion that is removed. Lives for one batch.
+ *
+ * <p>A BNG does not call a segment that has none of its pools, so the node adds the prefixes from the other segments to the
+ * command. The wait also applies while the pool is outside the BNG's scope, because an operator creates a pool before adding it
+ * to a group or an ISP. It never applies to another address space. In a shared address space, one tenant can make another's new
+ * addresses wait, because it may really use them. An alert then names the BNG, and the operator can waive it.
  */
 record AwaitedTables(RowOverlay rows, long nowMillis) {
     /**

@@ -28,6 +28,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * One session of a table page, with what the segment knows about its address. It chooses the session's {@link TableRule}, and changes
  * nothing; {@link ListedSessionWriter} applies the rule. Lives for one session of one command.
+ *
+ * <p>A listed session displaces only claims with a lower generation, because a late request can make an earlier session the owner
+ * again. An order to end a session does not apply to one with a higher generation, which the BNG has taken over as a standby. A
+ * claim that a table has added, or has listed with another generation, counts as a repeated grant.
  */
 final class ListedSession {
     /** A higher generation in a table cannot be true, and would use up those of the pool. */

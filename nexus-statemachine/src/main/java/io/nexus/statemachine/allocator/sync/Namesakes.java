@@ -28,6 +28,9 @@ import org.roaringbitmap.RoaringBitmap;
  *
  * <p>Rows below feature level 5 record neither pools nor scopes, so no rule applies to them. Pure.
  *
+ * <p>A backup records neither the callers nor the scopes. After a restore, or an upgrade from feature level 4, only the rule for
+ * rivals therefore protects a BNG that synchronizes, until it has listed or requested an address.
+ *
  * @param others the rows of the other scopes
  */
 public record Namesakes(SyncRow.Key caller, List<SyncRow> others) {

@@ -30,6 +30,9 @@ import java.util.stream.Stream;
  *
  * <p>Pinning must not cost availability. If the Raft group that stores the pin does not answer in half of the remaining
  * time, a first attempt goes on without that pin. A call that states a retry age fails instead.
+ *
+ * <p>Without a pin, a retried renewal extends the lease again, a retried allocate may extend or move a later allocation, and a
+ * retried release of a BNG also covers the pools that were created since.
  */
 public record TargetPins(CommandRouter router) {
     /** Spreads the bits of pool instance and generation before the unit is added. */

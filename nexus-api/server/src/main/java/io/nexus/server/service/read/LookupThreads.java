@@ -14,6 +14,8 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>A task submitted from one of the pool's own threads runs inline, because it continues that thread's current work.
  * Thread-safe.
+ *
+ * <p>Read barriers have reserved places in the queue, so that a node which refuses new lookups still finishes the waiting ones.
  */
 public final class LookupThreads implements Executor, AutoCloseable {
     private static final int QUEUED_TASKS_MAX = 4_096;
