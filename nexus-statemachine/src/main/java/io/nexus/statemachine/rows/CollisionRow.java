@@ -8,6 +8,10 @@ import java.nio.ByteBuffer;
  * Value of a COLLISION row. A <em>collision</em> is an address that a lost Raft group gave to one subscriber, and the
  * recovered segment to another. The row stays until an operator dismisses it. Needs feature level 3.
  *
+ * <p>The holder's running session keeps the address. While nothing has verified the lease since the recovery, the holder's next RADIUS
+ * session gets another address, unless this one is static, reserved or permanent, and a full pool refuses that login. A re-authentication
+ * counts as a new session unless the lease lists its Acct-Session-Id.
+ *
  * @param lostSubscriber the subscriber whose allocation was lost, and who may still use the address
  * @param holder the subscriber that held the address when the collision was found
  */

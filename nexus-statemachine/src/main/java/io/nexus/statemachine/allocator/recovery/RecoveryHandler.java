@@ -37,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Adoption never takes an address from its current holder and never gives a subscriber two units of a pool. If an
  * orphan's holder has another address by now, the orphan's address is quarantined for as long as that holder may still
  * use it.
+ *
+ * <p>The pool's history shows whether an orphan was released later. A pool without history cannot tell, so it adopts the orphan.
  */
 public record RecoveryHandler(RecoveryProgress progress) {
     /** The longest quarantine, which applies to allocations without a deadline: one year. */

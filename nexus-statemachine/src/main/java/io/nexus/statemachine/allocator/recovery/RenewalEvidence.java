@@ -13,6 +13,11 @@ import java.util.concurrent.TimeUnit;
 /**
  * What a pool that has lost writes learns from the BNGs on the API that renew their leases and send no tables. For such a BNG, a claim
  * counts as a session, any call as a report, and half a lease time as the interval. Lives for one batch.
+ *
+ * <p>A renewal without a gateway id counts as a call of the lease's BNG, although a standby may have sent it. Such renewals therefore end
+ * the wait no sooner than one lease time after the loss. If the lease's BNG synchronizes, such a renewal fails with NO_SUCH_ALLOCATION if
+ * it states a generation, because it may come from a BNG to which the subscriber moved in the lost period. The reclaim that follows names
+ * the right BNG. That rule lasts until the pool returns to its usual order.
  */
 public final class RenewalEvidence {
     private final LearningPhases phases;

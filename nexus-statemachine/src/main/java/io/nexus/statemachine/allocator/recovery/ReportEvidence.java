@@ -21,7 +21,19 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** What a pool that has lost writes learns from RADIUS packets. It moves the {@linkplain LearningRow#untilMillis earliest end} of LEARNING. */
+/**
+ * What a pool that has lost writes learns from RADIUS packets. It moves the {@linkplain LearningRow#untilMillis earliest end} of
+ * LEARNING.
+ *
+ * <p>The pool uses the longest interval among a BNG's leases. A restored session keeps the interval that was measured before the loss,
+ * because the time until its next packet includes the lost period. For an unmeasured session, the pool assumes the configured interval,
+ * or {@link #assumedIntervalMillis} if most sessions are unmeasured. The wait grows if the packets show a longer interval.
+ *
+ * <p>If a BNG omits an address from its accounting, such as the delegated prefix, the pool learns it from the Class of an Interim-Update
+ * that was sent after the repair. Each link of a multilink bundle then keeps the prefix of its own Access-Accept, whether or not the
+ * bundle uses it. Class identifies the pool by its instance number. A full restore keeps these numbers, and that of a deleted pool refers
+ * to the pool that now has the same id.
+ */
 public final class ReportEvidence {
     private static final long MINUTE_MILLIS = TimeUnit.MINUTES.toMillis(1);
 

@@ -28,6 +28,11 @@ import java.util.function.Predicate;
  *
  * <p>A learning pool gives a BNG no unverified address, even if the request names it, because a table may still list that
  * address. A rebuilt segment begins no session until its recovery is complete, because its pools do not learn before then.
+ *
+ * <p>One table is not enough, because it could be wrong, and the pool cannot ask a BNG about a session that it does not know. Each
+ * session in a table gets its lease back, even if the restored rows allocate or reserve the address for another subscriber. If two BNGs
+ * list the same subscriber with the same address, the higher generation keeps it, and the other BNG is told to end its session once the
+ * pool has resumed. A table whose token is older than the repair ends no lease.
  */
 public final class TableEvidence {
     private final LearningPhases phases;

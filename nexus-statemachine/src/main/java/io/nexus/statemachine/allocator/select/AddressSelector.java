@@ -57,6 +57,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A unit in a {@linkplain WidePrefixIndex wide prefix} of a session is in use, so no rule selects it. Rules 5 to 9
  * also skip the <em>shared range</em>, whose addresses another allocator hands out, and the addresses that are available only on request.
  * A unit that {@linkplain ReuseWaits waits for session tables} or is {@linkplain Withholdings withheld} goes to no other subscriber, whichever rule has selected it.
+ *
+ * <p>The reason for the reversed order is that the lost writes took free units in ascending order and the oldest holds first, so the pool
+ * now reaches their choices last. After a second loss during that time, both ends may be in use, so the pool starts in the middle of its
+ * free units.
  */
 public final class AddressSelector {
     /** The number of expired leases that are examined when the pool has no other unit. Expire commands end the rest. */

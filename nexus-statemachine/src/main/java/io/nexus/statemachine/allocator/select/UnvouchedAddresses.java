@@ -21,6 +21,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Applies a pool's {@link AwaitedTablesRow} to one request. The row lists the addresses that lost writes may have allocated, and for
  * which neither the BNGs nor an operator have vouched yet. It changes no state and lives for one batch.
+ *
+ * <p>No BNG tells the pool of the allocations of a client without a gateway id, so the pool chooses no address for such a client until an
+ * operator resumes it. If such a client has a lease in the pool, new subscribers of the BNGs wait too. The pool still serves a subscriber
+ * who has a lease, a reservation or a static address, or who returns to an address that it has used since the loss. Imported leases do
+ * not cause this wait, and neither do leases on addresses that are reserved or available only on request, because no newcomer gets those.
+ * A permanent lease from before feature level 6 does not record an import once a BNG has used it, so it counts as billing's.
  */
 record UnvouchedAddresses(BatchTransaction transaction, SuspectSelector suspects) {
     /** Returns the ranges in which the pool chooses no address for this request. */

@@ -16,6 +16,11 @@ import io.nexus.statemachine.rows.AllocationRow;
  *
  * <p>The lease's identity does not decide this. For example, lost writes gave ann a new address and then moved her. If her RADIUS
  * session reports that address while a restored lease still has her plain identity, it gets the identity of a second line.
+ *
+ * <p>In a conflict, the session that Nexus hears of first gets the lease. After a move, a RADIUS session whose accounting arrives first
+ * gets the lease, and the session in the table gets it when the RADIUS session has ended, unless the subscriber has another verified
+ * lease. A reclaim takes the lease at once, so it fails if the RADIUS line has sent an Access-Request since the reclaim's last renewal,
+ * if a third session uses the address, or if the subscriber has another verified lease.
  */
 public class LostMoveMatcher {
     /** How the two sessions are related. */

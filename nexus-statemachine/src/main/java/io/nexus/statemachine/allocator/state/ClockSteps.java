@@ -19,6 +19,14 @@ import org.jspecify.annotations.Nullable;
  * <p>For example, the log is a day behind and a lease has ten minutes left. The operator confirms the wall time, and the
  * next entry is a day later. The lease still has ten minutes left.
  *
+ * <p>A step also extends offers, claims, and the quarantine after a decline or a collision. A lease whose deadline falls within the step
+ * or the grace period after it lasts at least until the end of that period, because the step may have been a real outage. For holds, the
+ * usual quarantine, the age of history, the silence of a RADIUS BNG and the age of a suspect address, the step counts as elapsed time. It
+ * does not shorten a withholding, and is no silence of a BNG that synchronizes. A BNG that exceeds {@code leases.silent_bng_max} only
+ * because of the step still gets time to call or to send accounting.
+ *
+ * <p>A segment remembers 32 steps and merges older ones, so a lease that has not been renewed since those may end late, but never early.
+ *
  * <p>An instance lives as long as the engine and is single-threaded, except for {@link #leadMillis}.
  */
 public final class ClockSteps {

@@ -26,6 +26,20 @@ import org.jspecify.annotations.Nullable;
  * Tells which rows of one pool are trustworthy after a restore or a forced recovery. A row is <em>unverified</em> if a lost
  * write may have replaced it: ann's restored lease may have ended, and bob may have her address now. A report or a renewal
  * since the loss verifies a lease. {@code LearningPhases} changes the phases. Single-threaded.
+ *
+ * <p>A learning pool accepts what it is told about running sessions, and refuses what could give an address in use to a second
+ * subscriber. Bob's accounting, a reclaim or an import of open sessions replaces ann's unverified lease. A permanent or reserved address
+ * stays hers, and bob's use of it is a conflict. A BNG's request for a specific address is refused, because the BNG only passes on its
+ * client's wish. So are offers and the deletion of the pool. A pool group skips a learning pool only if that pool is full, and may choose
+ * a subscriber's unverified lease although another pool has a verified one.
+ *
+ * <p>A known session that authenticates again keeps its address. It is refused if the request shares no MAC address or circuit id with
+ * the session, and either has another NAS-Port-Id or the session never had the address, because the BNG may have restarted and reused the
+ * id. A request that names its address gets no answer until the session's first accounting packet after the loss.
+ *
+ * <p>A packet whose Acct-Delay-Time dates it before the repair verifies nothing, even after the pool has resumed. If ann's Stop is
+ * replayed an hour later, her lease ends, but the address becomes suspect, because bob may have it. The same happens when an unverified
+ * lease expires.
  */
 public final class LostWrites {
     private static final LearningRow NONE =

@@ -27,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  * is an hour ahead is right after two hours. The other segments do not follow it.
  *
  * <p>An entry whose timestamp steps forward says so itself ({@link ExpiryCommand.SkipTime}). Thread-safe.
+ *
+ * <p>While the log's time differs from the wall time by more than 5 seconds, history queries warn of wrong times. That period begins when
+ * the leader's node started, because its clock may have been wrong ever since. The period of a step begins at the previous entry, which
+ * in an idle segment can be up to a minute before the outage.
  */
 public final class SegmentClocks implements TimestampSource {
     /** A smaller offset, or a smaller change of one, is not reported. */

@@ -18,6 +18,9 @@ import java.util.Objects;
 /**
  * Carries out a {@link TailPlan} on the node that runs the recovery: fetches the rows of the source and the log entries,
  * each from the survivor that has them, into a {@link ScratchCopy}. It changes no replica. Single-threaded; blocks.
+ *
+ * <p>The replay stops before an entry that has violated an invariant. The consistency tokens of replayed entries return WRITE_LOST
+ * although their writes are kept, and the incarnation rises by two.
  */
 final class TailReplay {
     private final RecoveryFiles files;

@@ -21,7 +21,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes pools learn when this node is shown proof that writes were lost. Thread-safe; never blocks. */
+/**
+ * Makes pools learn when this node is shown proof that writes were lost. Thread-safe; never blocks.
+ *
+ * <p>The leader decides, so that a lagging replica causes no false alarm. Tokens and Class attributes have a checksum, and identify their
+ * cluster from feature level 6. One that is damaged, or comes from another cluster or an earlier level, proves nothing, and neither does
+ * a Class from before a known loss. A token has no date, so a pool ignores tokens for {@code leases.silent_bng_max} after a loss.
+ */
 public final class LostWriteAlarm implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LostWriteAlarm.class);
     private static final long ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(5);

@@ -16,6 +16,10 @@ import java.util.function.Consumer;
 /**
  * The leases that a replayed tail ended: for each address, the one that can run longest. They are kept in a spare
  * segment of the scratch store, because a long tail can end more leases than fit in memory. Single-threaded.
+ *
+ * <p>No survivor knows whether the tail was committed, so the subscriber may still use such an address, and it stays held. After a
+ * release, the hold lasts until the lease would have expired, or for 365 days if it was permanent. After an expiry, it lasts one more
+ * lease time.
  */
 final class EndedLeases {
     /** Precedes the allocation key, so that the store neither indexes nor counts these rows. */
