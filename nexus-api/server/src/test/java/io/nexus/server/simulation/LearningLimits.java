@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether docs/concepts/lost-writes.md admits that a pool of the {@link ApiSimulation} still learns after the faults. */
+/** Decides whether docs/operations/restore.md admits that a pool of the {@link ApiSimulation} still learns after the faults. */
 record LearningLimits(EventLoop loop, SimulatedCluster cluster, ApiTopology topology) {
     /** A RADIUS lease lasts at least 180 seconds, and Nexus assumes three reports in that time. */
     private static final Duration ASSUMED_INTERVAL = Duration.ofSeconds(60);
