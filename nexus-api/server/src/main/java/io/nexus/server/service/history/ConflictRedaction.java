@@ -8,7 +8,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Hides from a limited caller who reported one of its addresses without a lease, if that may be another tenant's user. */
+/**
+ * Hides from a limited caller who reported one of its addresses without a lease, if that may be another tenant's user. That happens on a
+ * BNG that several tenants share.
+ *
+ * <p>The caller sees such a session if its user has the realm of one of the caller's ISPs. It also sees a user who holds the address
+ * within the requested time range, if the caller may serve that user's realm. A session that inherits the lease is a holder like any other.
+ */
 public final class ConflictRedaction {
     private static final Identity HIDDEN = Identity.of("(hidden)");
 
