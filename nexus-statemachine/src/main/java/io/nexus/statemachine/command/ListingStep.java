@@ -11,6 +11,11 @@ import java.util.List;
  * One step of comparing a pool with a <em>listing</em>: the sessions that a RADIUS BNG has shown to the operator. A segment stores
  * no listing, and a duplicate is harmless. Returns {@link Outcome.Compared}.
  *
+ * <p>PROTECT comes first in all pools, so that an interrupted run has freed nothing, and COUNT_TABLE comes last, so that it does not
+ * count. The steps go only to the pools that the survey has returned, that contain a listed address, or that the operator has named
+ * without a group. The commands of a run therefore do not grow with the number of BNGs times the number of pools. Below feature level 6,
+ * the survey returns every pool.
+ *
  * @param label the name or address by which the operator calls the BNG
  * @param bng the identity that a mark stores
  * @param token the result of BEGIN, which ignores this field

@@ -22,6 +22,11 @@ import java.util.stream.Stream;
 /**
  * Finds the rows of a listing whose address is unfinished, because a terminal has wrapped or cut them, or a table has shortened a
  * value, and works out which addresses they could mean. It needs no knowledge of the format or of the mark that a table uses.
+ *
+ * <p>A row with a user's name, and with no address or the beginning of that user's missing one, means that address, even after a Stop,
+ * which may be false. Any other unfinished address means every address that begins with it, including free ones, unless another BNG has
+ * its lease. A valid address at the right margin for which the BNG has no lease means itself, and the missing or waiting addresses that
+ * begin with it. The waits of all these addresses begin again.
  */
 final class DamagedRows {
     /** These characters may follow a whole address. Any other punctuation marks a shortened one. */

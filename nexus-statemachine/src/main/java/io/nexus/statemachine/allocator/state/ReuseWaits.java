@@ -18,6 +18,15 @@ import org.jspecify.annotations.Nullable;
  * create a lease for somebody else, but that changes neither the wait nor its subscriber. For example, Ann's Stop is false, and a
  * replayed report gives Bob the lease. The wait still names Ann, so Bob's next login gets another address. A wait does not end
  * while the address has a lease, which spares the tables from writing to it.
+ *
+ * <p>A wait has its own row, because some ends leave no row, and accounting may replace any hold with a lease. The session rules are thus
+ * irrelevant to the promise. The wait of a leased address is removed when a table shows the holder's name, or when the wait names the
+ * holder anyway. If it names nobody, a re-authentication keeps the address, unless only accounting has created the lease. A login that
+ * needs exactly this address is refused.
+ *
+ * <p>A restore ignores the waits of the backup, because every address then waits. No address stops waiting while the pool learns, so that
+ * a subscriber who hangs up in that time keeps the hold. If that subscriber's lease was unverified, the two tables that return the
+ * address need not follow its end by two minutes, because its last Access-Accept preceded the restore.
  */
 public final class ReuseWaits {
     /** The most waits that one batch ends. The first batch of each second continues. */

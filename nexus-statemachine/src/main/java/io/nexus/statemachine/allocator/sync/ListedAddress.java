@@ -20,6 +20,12 @@ import java.util.HexFormat;
 /**
  * Judges an address that a listing shows, and protects it with a {@link ListingMark}. A listing creates no lease, because it does not
  * identify the line. Each {@code name} is the listed user name, which may be empty. Lives for one step.
+ *
+ * <p>A lease without a line would go to the next login of its name, which may be a second line. A claim would need a subscriber, and a
+ * BNG that will release it.
+ *
+ * <p>A lease whose accounting is on time gets a mark too, because its next packets may be lost. An opted-in BNG needs no such mark,
+ * because the end of the lease would only begin a wait. Its unchanged table therefore writes no lease row.
  */
 final class ListedAddress {
     private final AddressAtBng at;
