@@ -8,7 +8,12 @@ import java.util.TreeMap;
 
 /**
  * One seeded run: two or three BNGs call the API of three nodes, under the faults of an {@link ApiSchedule}. {@link ApiSafetyChecker}
- * and {@link ApiRecovery} judge the run. See docs/development/api-simulation.md for the model and its bounds.
+ * and {@link ApiRecovery} judge the run. See docs/development/simulations.md for the model and its bounds.
+ *
+ * <p>A BNG ends its stale session when the subscriber dials there again, and a standby that renews takes over no session of a subscriber
+ * who is dialling. Past a session's deadline, its renewals name the allocation's pool, because a group cannot answer them while its home
+ * segment is down. A run is shorter than an hour, so it does not reach the end of a suspicion in a pool without a lease time. It loses
+ * writes at most once, and the keys survive a restore.
  */
 final class ApiSimulation {
     static final int LEASE_SECONDS = 120;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Runs the {@link ApiSimulation}, by default on the <em>fixed seeds</em>. See docs/development/api-simulation.md for the system properties. */
+/** Runs the {@link ApiSimulation}, by default on the <em>fixed seeds</em>. See docs/development/simulations.md for the properties. */
 class ApiSimulationProperties {
     private static final int FIXED_SEEDS = 200;
 

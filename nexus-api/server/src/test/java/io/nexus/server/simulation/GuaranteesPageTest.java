@@ -6,12 +6,13 @@ import io.nexus.server.simulation.Violation.Category;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A situation that the simulation excludes may cause a duplicate, so operators must hear of it. */
 class GuaranteesPageTest {
+    private static final Path PAGE = Path.of("../../docs/development/simulations.md");
+
     @Test
     void eachExclusion_linksToItsLimitInTheManual() throws IOException {
         String source = Files.readString(
@@ -22,7 +23,7 @@ class GuaranteesPageTest {
                 .filter(line -> line.contains("<li>"))
                 .count();
 
-        assertThat(Files.readAllLines(Path.of("../../docs/development/radius-simulation.md")))
+        assertThat(Files.readAllLines(PAGE))
                 .filteredOn(line -> line.matches("\\| \\d+ \\|.*known-limits\\.md#.*"))
                 .isNotEmpty()
                 .hasSize((int) exclusions);
@@ -30,8 +31,7 @@ class GuaranteesPageTest {
 
     @Test
     void eachExemptionFromSafetyOrRecovery_linksToItsLimitInTheManual() throws IOException {
-        List<String> rows = new ArrayList<>(Files.readAllLines(Path.of("../../docs/development/radius-simulation.md")));
-        rows.addAll(Files.readAllLines(Path.of("../../docs/development/api-simulation.md")));
+        List<String> rows = Files.readAllLines(PAGE);
 
         for (Exemption exemption : Exemption.values()) {
             if (exemption.category != Category.QUALITY) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.LoggerFactory;
 
-/** Runs the {@link ListingSimulation} for each {@link Population}. See docs/development/radius-simulation.md for the system properties. */
+/** Runs the {@link ListingSimulation} for each {@link Population}. See docs/development/simulations.md for the system properties. */
 class ListingSimulationProperties {
     private static final int FIXED_SEEDS = 3;
 

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the {@link RadiusSimulation} for each {@link Population}, and prints the rates and the exemptions. By default it runs the
- * <em>fixed seeds</em>, whose results are known. See docs/development/radius-simulation.md for the system properties.
+ * <em>fixed seeds</em>, whose results are known. See docs/development/simulations.md for the system properties.
  */
 class RadiusSimulationProperties {
     private static final int FIXED_SEEDS = 3 * Setup.COMBINATIONS;

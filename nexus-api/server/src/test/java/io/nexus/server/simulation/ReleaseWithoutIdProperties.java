@@ -6,7 +6,13 @@ import io.nexus.server.simulation.Violation.Kind;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Runs the {@link ApiSimulation} with BNGs that release without their gateway id. See docs/development/api-simulation.md. */
+/**
+ * Runs the {@link ApiSimulation} with BNGs that release without their gateway id. See docs/development/simulations.md.
+ *
+ * <p>Such a release can end billing's allocation, or the subscriber's session at another BNG. The runs therefore have no permanent
+ * address from billing, do not check RUNNING_SESSION_ENDED, and let LATE_RELEASE excuse a reuse after any such release of the session's
+ * subscriber. An address in use must still be leased or suspect.
+ */
 class ReleaseWithoutIdProperties {
     private static final int FIXED_SEEDS = 20;
 

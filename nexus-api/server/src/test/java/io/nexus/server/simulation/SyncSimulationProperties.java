@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the {@link ApiSimulation} with BNGs that synchronize, in small pools. See docs/development/api-simulation.md. */
+/** Runs the {@link ApiSimulation} with BNGs that synchronize, in small pools. See docs/development/simulations.md. */
 class SyncSimulationProperties {
     private static final int FIXED_SEEDS = 80;
 

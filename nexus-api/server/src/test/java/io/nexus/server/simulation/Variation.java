@@ -3,7 +3,11 @@ package io.nexus.server.simulation;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** A circumstance that only some runs with BNGs that synchronize have. */
+/**
+ * A circumstance that only some runs with BNGs that synchronize have.
+ *
+ * <p>Mixed runs have only NAMESAKE and WRONG_TABLE, because BNGs that do not synchronize have no protection from the others.
+ */
 enum Variation {
     /** The operator grows a pool, adds a pool and changes exclusions; see {@link PoolChanges}. */
     POOL_CHANGES(0.5),
