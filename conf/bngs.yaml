@@ -1,5 +1,5 @@
 # The BNGs whose session tables `nexus bng sync-all` sends. nexus-bng-sync.service reads /etc/nexus/bngs.yaml.
-# docs/operations/table-timer.md explains the keys, and docs/reference/untested-vendors-tables.md has commands for several vendors.
+# docs/operations/table-timer.md explains the keys, and docs/reference/untested-vendors.md has commands for several vendors.
 
 # The time between two runs, from 10s to 1d. It must equal OnUnitActiveSec of nexus-bng-sync.timer.
 period: 5m

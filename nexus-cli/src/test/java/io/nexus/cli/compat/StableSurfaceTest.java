@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The stable interface keeps what the newest release had, except for the {@link RemovedOption}s: see docs/reference/compatibility.md. */
+/** The stable interface keeps what the newest release had, except for the {@link RemovedOption}s: see docs/operations/upgrade.md#compatibility. */
 class StableSurfaceTest {
     /**
      * These parts describe stored data, which must stay readable from every release. For the other parts, the newest release

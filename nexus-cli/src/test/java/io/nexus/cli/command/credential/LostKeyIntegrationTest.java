@@ -28,7 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows the lost-key procedure of docs/reference/credentials.md on three nodes from {@code nexus init}. */
+/** Follows the lost-key procedure of docs/reference/access-control.md on three nodes from {@code nexus init}. */
 final class LostKeyIntegrationTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final List<String> NAMES = List.of("n1", "n2", "n3");

@@ -10,7 +10,7 @@ import java.util.Set;
  * Checks that no <em>late write</em> succeeded or took effect. A late write began after the revocation of its key was
  * acknowledged.
  *
- * <p>The one exception is in docs/reference/credentials.md: a node that is cut off goes on with allocations and session
+ * <p>The one exception is in docs/reference/access-control.md: a node that is cut off goes on with allocations and session
  * records for {@code security.revocation_window}. For example, if n3 is isolated and has not confirmed a revocation, then it
  * may store a session record ten seconds later. It may not store a subscriber record, and n1 may store neither.
  *

@@ -49,7 +49,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests "Expire and revoke" of docs/reference/credentials.md on one cluster of three processes. The <em>victim</em> is a node
+ * Tests "Expire and revoke" of docs/reference/access-control.md on one cluster of three processes. The <em>victim</em> is a node
  * that does not lead the meta group. If possible, it leads a replicated segment.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

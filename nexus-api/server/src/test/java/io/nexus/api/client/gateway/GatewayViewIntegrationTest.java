@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The outage behaviour that {@code docs/reference/renewing-gateway.md} describes. */
+/** The outage behaviour that {@code docs/reference/java-client.md#the-class-gateway} describes. */
 final class GatewayViewIntegrationTest extends WiredGateway {
     private static final String POOL = "homes";
 
