@@ -546,7 +546,7 @@ paths:
         '200':
           description: >-
             Allocations and reservations in separate lists, each ordered by start time. CSV has a header row, and
-            response headers state its limits; see docs/reference/queries.md.
+            response headers state its limits; see docs/daily/abuse-report.md.
           headers:
             X-Nexus-Known-From: {schema: {type: string, format: date-time}, description: CSV only. As `known_from`.}
             X-Nexus-Time-Warnings: {schema: {type: string}, description: CSV only. The sentences of `time_warnings`.}
