@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A node that may have forgotten timestamps continues after the latest one that it could have accepted. Otherwise a
  * new write could be older than a tombstone that its peers have already dropped.
+ *
+ * <p>A timestamp far ahead is deferred, or one wrong clock would always win. A login's record waits for its Start, but keeps the login's
+ * timestamp, so that a Stop at another node wins.
  */
 public final class RecordReplica {
     /** A deliberately wrong order, used only when a test disables {@link Rule#TIMESTAMP_ORDER}. */

@@ -10,6 +10,11 @@ import org.slf4j.LoggerFactory;
  * Loads the engines of the voting replicas when the node starts. An <em>engine</em> applies a segment's commands, and must
  * first read all rows of that segment. The first write would otherwise wait for that scan. Lookups need no engine, and the
  * preloader uses one thread so that they still get CPU time. Thread-safe.
+ *
+ * <p>Until the engines have loaded, {@code /ready} and {@code /writable} return 503, and the node does not answer Status-Server. Its
+ * heartbeats say that it is loading, so no peer transfers a leadership to it. The node may still win an election, because it may have the
+ * only complete log. It then transfers the leadership to a node that has loaded. A replica that installs a snapshot loads the new rows at
+ * its next command, and the probes do not wait for that.
  */
 final class EnginePreloader implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EnginePreloader.class);

@@ -28,6 +28,11 @@ import org.jspecify.annotations.Nullable;
  * <p>A segment remembers 32 steps and merges older ones, so a lease that has not been renewed since those may end late, but never early.
  *
  * <p>An instance lives as long as the engine and is single-threaded, except for {@link #leadMillis}.
+ *
+ * <p>The step is part of the entry with the new timestamp, because a request or a change of leader could come between two entries. A
+ * start of all nodes counts as such a step, because only the wall clock says how long they were off. Short gaps count too, since a clock
+ * that is a minute fast takes a minute from every lease. The price is one write for each lease that reaches its old deadline without a
+ * renewal.
  */
 public final class ClockSteps {
     /** The correction of an offset up to this may leave no longer a gap than an idle segment has. */

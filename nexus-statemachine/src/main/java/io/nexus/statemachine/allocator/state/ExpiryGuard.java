@@ -52,6 +52,13 @@ import org.roaringbitmap.RoaringBitmap;
  * <p>The log shows an outage as a gap between two entries in which a leader would have proposed something. A lease that
  * stays costs no write: the {@link ExpiryIndex} sets it aside until the evidence changes. An instance lives as long as the
  * engine and is single-threaded, except that any thread may call {@link #row} and {@link #needed}.
+ *
+ * <p>The guard's row also records when nodes may have acknowledged accounting packets that the segment never got. A Stop without
+ * {@code Class} proves no end of a lease from such an unheard period. Refusing those Starts would end sessions, and a node that queued
+ * them for later would lose them in a crash.
+ *
+ * <p>A segment does not know the feature level. Its first command of level 2 creates a row that switches these rules on, so the logs of
+ * levels 0 and 1 replay unchanged.
  */
 public final class ExpiryGuard {
     /** A leader proposes the expiry of a lease well within this time. */

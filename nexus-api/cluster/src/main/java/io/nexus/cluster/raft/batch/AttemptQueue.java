@@ -14,6 +14,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A large command, such as a page of a session table, can take as long to apply as hundreds of logins. Large and
  * small commands therefore wait in separate FIFO queues, and small ones get at least every second batch. A large
  * command never overtakes a small one.
+ *
+ * <p>Refusing pages early would be simpler, but a BNG has to send its whole table again if one segment misses one page. The link that
+ * forwards commands to a leader has only one queue, because sending a page takes far less time than applying it. Few pages can wait
+ * there, since a node accepts only a few at a time.
  */
 final class AttemptQueue {
     /** A login or an accounting report has a few hundred bytes. */

@@ -18,6 +18,9 @@ import org.slf4j.LoggerFactory;
  * they give this node a leadership again. So a disk that stalls again and again does not move leaders back and forth.
  *
  * <p>One thread calls {@link #tick} several times a second. Any thread may call the other methods. None of them blocks.
+ *
+ * <p>A stalled node stays alive, because it can still answer lookups, and a process cannot end while it waits for a disk. It does not
+ * transfer its leaderships, because a transfer needs locks that the waiting threads may hold.
  */
 public final class DiskStallDetector {
     /** At the default election timeout, writes resume within fifteen seconds: ten are left for an election and a retry. */

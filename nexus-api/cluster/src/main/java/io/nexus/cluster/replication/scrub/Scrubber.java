@@ -23,6 +23,14 @@ import org.slf4j.LoggerFactory;
  * Reads and verifies every segment once per interval, because an incrementally maintained digest does not notice a row
  * that changed on disk. It also compares digests with other nodes every few seconds, and scrubs a segment immediately
  * if they differ. Runs on its own thread.
+ *
+ * <p>Two replicas have diverged if their digests differ at one {@code seq}. An idle segment may never reach such a {@code seq}, so
+ * heartbeats also carry each voter's applied log index. A replica that has applied as many entries as another, but has a lower
+ * {@code seq}, has diverged from it too.
+ *
+ * <p>Both nodes then recount. If both are self-consistent, a read replica yields to a voter, and a minority of voters to the majority;
+ * the leader breaks ties, but only a majority can make a voter give up changes that others lack. A replica is never repaired from one
+ * that is behind it in the log.
  */
 public final class Scrubber implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);

@@ -59,6 +59,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Every step can be repeated, so the operator resumes an interrupted recovery by repeating the request.
  *
  * <p>Single-threaded; blocks. Failures are thrown as {@link io.nexus.cluster.error.ProblemException}.
+ *
+ * <p>A rebuilt meta group learns its missing pools from the segments and skips numbers that the lost branch may have used. A rebuilt
+ * segment learns of pool changes from the catalogue before it allocates.
  */
 final class RecoveryRun implements RecoverySequencer.Steps {
     private static final long COMMAND_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);

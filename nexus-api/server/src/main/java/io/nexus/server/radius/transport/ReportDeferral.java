@@ -15,6 +15,19 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>In figures, nothing waits below 15 or above 1,280 reports a second, or above 80 logins a second. Reports from {@code
  * rlm_rest} never wait, because each would block a FreeRADIUS thread.
+ *
+ * <p>At the end T of a cycle, {@code RequestDispatcher} turns the accounting packets into commands. At T + 15 ms, {@code ForwardLink}
+ * sends them in one frame, and at T + 40 ms, {@code SegmentBatcher} proposes those of all nodes as one entry. The first step happens
+ * earlier if another decision starts or ends, and the others if an urgent command goes to that peer or segment. The router's sweep starts
+ * the last two steps, up to 20 ms late, so a command needs no timer. The relayed heartbeat of a deferred packet waits another 200 ms,
+ * during which the node sends that pool no other for the same BNG and path.
+ *
+ * <p>Each step has one queue for deferred and urgent commands. A Stop or Accounting-Off can still overtake an unacknowledged packet,
+ * through another node or while both read the replica. The pool treats that packet like one that the network has delayed. A packet after
+ * an Accounting-Off therefore resumes its lease, and reserves the BNG's suspect addresses for their lines.
+ *
+ * <p>A deferral takes at most a quarter of a command's timeout, and a retry is never deferred. The leader checks the credential after the
+ * wait. The log does not record deferrals, and an older leader ignores {@code defer_ms} and proposes at once.
  */
 final class ReportDeferral {
     static final long CYCLE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);

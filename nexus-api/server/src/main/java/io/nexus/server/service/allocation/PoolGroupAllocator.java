@@ -80,6 +80,9 @@ import org.jspecify.annotations.Nullable;
  * sends {@code KeepBinding} only for an allocation that the home segment has named under the same command id, and each segment
  * stores its response as a <em>receipt</em>. If that allocation has ended, the allocator continues under the next id
  * ({@link CommandIds#after}). A retry follows the same ids to the first response.
+ *
+ * <p>Each full pool before the first with room costs one more entry. A RADIUS login tries last the pools that the local replica shows as
+ * fully allocated, unless they have exclusions.
  */
 final class PoolGroupAllocator {
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);

@@ -38,6 +38,11 @@ import org.slf4j.LoggerFactory;
  * Keeps a {@link BloomIndex} of the records, and of each segment's allocations and reservations. The indexes exist only in
  * the heap. A background thread builds them after a start and after a snapshot install.
  * {@link RefreshThrottle} paces it. Thread-safe.
+ *
+ * <p>Writes only add to a filter, and the renewal or end of a lease skips it ({@code LeaseIdentifiers}). A background thread rebuilds
+ * full and outdated filters, and all filters after a start or a snapshot install. While the CPU is busy, it pauses during writes and
+ * otherwise builds eight filters a second. A search lifts both limits for a minute. A chunk without a filter is always read. The filters
+ * take at most a sixth of the heap.
  */
 public final class SearchIndex implements CommitListener, FeedListener, RecordListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SearchIndex.class);
