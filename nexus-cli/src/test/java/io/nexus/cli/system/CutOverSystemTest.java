@@ -25,6 +25,11 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Moves a live ISP from {@code rlm_sqlippool} to Nexus and back with the guides' own commands. {@link PppoeSubscribers} dial and
  * hang up meanwhile, and judge by the NASes' session tables. {@link CutOverLab} has the setup.
+ *
+ * <p>Two NASes with different secrets share a /27 that is 70 % full, from {@code rlm_sqlippool} on PostgreSQL. During each call of
+ * {@code nexus} or {@code systemctl}, one subscriber of each NAS hangs up and another dials. Every login must succeed at its first
+ * attempt, and every accounting packet must get a response. After each move, newcomers take all free addresses of both allocators. The
+ * test shortens only the wait of {@code --take}. {@code nexus-cli/target/cut-over.log} has each command with its output.
  */
 @Tag("release")
 final class CutOverSystemTest {

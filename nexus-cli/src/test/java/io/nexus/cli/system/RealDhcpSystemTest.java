@@ -34,6 +34,15 @@ import org.junit.jupiter.api.io.TempDir;
  * Serves {@link DhcpClients} from two {@link DhcpBng}s and three TLS nodes. <em>Residents</em> keep 58 of the pool's 61 addresses.
  * At least eight <em>newcomers</em> compete for the rest, and each that gets in makes way for another. They would therefore soon get any
  * address that Nexus frees by mistake.
+ *
+ * <p>The DHCP servers use the manual's Python example, and the clients are Debian's {@code udhcpc}. The test first cuts one BNG off for
+ * three DHCP lease times of 30 seconds. For the last of them, it also kills two nodes, and restarts that BNG from its saved table. It
+ * then moves a client to the other BNG, and crashes a BNG, which loses its table. Finally, it destroys all nodes, and restores a backup
+ * in which some addresses have other holders. A new client must get in within a minute.
+ *
+ * <p>{@code ip monitor} records every change on the clients' interfaces. No two may have one address, and no client of a running BNG may
+ * lose its own. At the end, the pool must fill, and the leases must equal the interfaces. A failed test keeps its temporary directory,
+ * with {@code clients/addresses.log} and the servers' {@code bng-*.log}.
  */
 @Tag("release")
 class RealDhcpSystemTest {

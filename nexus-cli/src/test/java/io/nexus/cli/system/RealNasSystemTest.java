@@ -15,7 +15,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Takes a real NAS through restarts and faults, and judges Nexus by the NAS's session table. {@link NasLab} has the setup. */
+/**
+ * Takes a real NAS through restarts and faults, and judges Nexus by the NAS's session table. {@link NasLab} has the setup.
+ *
+ * <p>The NAS is Debian's {@code pppoe-server} and {@code pppd} in a User-Mode Linux guest. The NAS calls three nodes through keepalived,
+ * and the nodes forward to FreeRADIUS. The test kills a node, stops a second one, crashes the NAS, and fills the pool. The NAS's session
+ * table must show no address twice, no unexpected end, and only addresses that Nexus has leased to those users. The release run also
+ * destroys all nodes and restores an old backup, and new subscribers then dial beside the old ones. With the pool 90 % full, they must
+ * get in within 150 seconds of {@code nexus bng sync}, because a single table withholds the addresses that it lacks for 1.5 accounting
+ * intervals.
+ *
+ * <p>{@code pppd} never ends a session for lack of a response, so the simulated {@code ImpatientBng} runs beside it. It gives up after
+ * six seconds in the release run, and after 18 in the gate. A failed test keeps its temporary directory, with the guest's
+ * {@code sessions} and {@code syslog} in {@code nas/boot-N}.
+ */
 final class RealNasSystemTest {
     private final NasLab lab = new NasLab();
 

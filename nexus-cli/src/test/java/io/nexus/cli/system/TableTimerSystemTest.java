@@ -21,6 +21,15 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Sends false accounting from a real NAS whose pool is 90 % full, with and without the packaged timer, and judges Nexus by the NAS's
  * session table. {@link PppoeNas#sessions} fails if two sessions have had one address at any time.
+ *
+ * <p>A real systemd runs the shipped units, with a key of the role {@code listing} and a period of 20 seconds, and the service reads the
+ * NAS's table over SSH. The pool begins with 26 sessions in 29 addresses. Newcomers take the rest, and others keep dialling throughout.
+ * The NAS sends false Stops, while the command of another BNG hangs. It sends a false Accounting-On, and its accounting stops. Two
+ * subscribers hang up, and newcomers must get exactly their addresses. The timer stops, and the alert {@code BNG_TABLE_OVERDUE} must
+ * appear. The test destroys the node and restores a backup from before the first step. Logins must resume without any other command.
+ *
+ * <p>A second test repeats the false accounting without the timer, and requires duplicates. {@code nexus-cli/target/table-timer.log} has
+ * the service's journal.
  */
 @Tag("release")
 final class TableTimerSystemTest {

@@ -17,6 +17,11 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 /**
  * A nemesis that cannot find anything proves nothing: builds with a mistake in them must be caught. Some minutes, by
  * hand: {@code mvn -Psystem -Dit.test=BrokenBuildsSystemTest -Dnexus.nemesis.broken verify}.
+ *
+ * <p>The test verifies that the checks catch builds that skip disk syncs, release deduplication, the leadership check or the comparison
+ * with the term of the asking voter, and a build that gives a newcomer an address that a BNG still claims. A deposed leader answers reads
+ * only for a moment, so the two builds with a faulty leadership check have further changes that prolong that moment and are safe by
+ * themselves.
  */
 @EnabledIfSystemProperty(named = "nexus.nemesis.broken", matches = ".*", disabledReason = "slow, made by hand")
 @SuppressWarnings("try")

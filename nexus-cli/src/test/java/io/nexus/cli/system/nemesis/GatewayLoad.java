@@ -22,6 +22,22 @@ import java.util.stream.IntStream;
 /**
  * Runs two {@link SyncingBng}s whose subscribers compete for a nearly full pool, and checks their sessions. The load has its own
  * threads, and the test's thread calls all methods.
+ *
+ * <p>The BNGs' 18 lines compete for a /28 pool, which is in the segment whose leader most faults hit. Subscribers log in, hang up,
+ * redial, move to the other BNG, and are replaced by newcomers. After a redial or a move, the old session goes on for a few seconds, even
+ * if Nexus has told the BNG to end it. Some releases are lost, because the BNG makes them while its client is at the limit of calls in
+ * flight.
+ *
+ * <p>So that tables and orders meet the faults of a short run, each BNG calls {@code SyncGateway} about every two seconds, and the test
+ * requests its table at every third call. The BNGs' own session tables decide whether the guarantee holds, because a wrong row in the
+ * cluster must not excuse a violation.
+ *
+ * <p>No address may be in live sessions of two subscribers. Nexus tells a BNG to end a session only with {@code MOVED}, and only after
+ * the subscriber has started a newer session at the other BNG. An address must pass to another subscriber before the first fault and
+ * after each. After the last fault, the run must have reached this class's minimum counts. At the end, every running session must have
+ * its lease, and newcomers at both BNGs must get all other addresses of the pool. A slow machine does less in the same time, so the test
+ * waits for each of the last three conditions, for up to 60 seconds times {@code patience}. The report has the counts, and
+ * {@code history.txt} beside the logs of a failed run lists every session.
  */
 final class GatewayLoad {
     private static final List<String> BNG_IDS = List.of("syncing-a", "syncing-b");

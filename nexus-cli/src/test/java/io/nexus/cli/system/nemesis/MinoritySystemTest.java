@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Test;
  * Runs each of the {@link MinorityFaults} once, which a short run of the whole nemesis does not guarantee. Every node has a
  * single-replica pool, so the faults cover read replicas too. {@code -Dnexus.nemesis.only=TEXT} selects faults by name.
  * The cluster runs in plaintext unless {@code -Dnexus.nemesis.secure=true} is set.
+ *
+ * <p>These faults need a plaintext cluster, because a secured node that restarts alone refuses writes.
  */
 class MinoritySystemTest {
     private static final int NODES = 3;

@@ -17,6 +17,14 @@ import org.junit.jupiter.api.Test;
 /**
  * Real nodes under load and every fault there is. {@code -Dseed=N} draws the same faults again, and
  * {@code -Dnexus.nemesis.minutes=60} goes on for an hour: see docs/development/fault-injection.md.
+ *
+ * <p>The gate passes {@code -DexcludedGroups=release}, which runs six fixed faults on three nodes: a torn power cut of all nodes, a
+ * leader's stalled disk, a kill, a pause, a full disk, and a join and leave.
+ *
+ * <p>The release run sets {@code minutes=0}, so elapsed time selects none of its faults. The soak adds one pair for each two layers. A
+ * fault's layer is what it disturbs: membership, a process, the network, a disk or a clock. That gives nine pairs, because a disk fault
+ * controls its node's process and so excludes a process fault. {@code FaultCoverageTest} checks these plans. The soak also injects random
+ * faults and pairs, under more load and with 12 segments instead of three.
  */
 @SuppressWarnings("try")
 class NemesisSystemTest {
