@@ -4,6 +4,13 @@
 The operations come from the .proto files and from the generated references, so a new one is measured without a change here.
 The script prints the node's CPU milliseconds for each operation at three sizes, with the largest increase first. It needs Linux
 and curl with HTTP/2, and uses four ports from --port on.
+
+The script runs each command as its first example shows it, unless `ARGUMENTS` has others. It leaves out the operations that change the
+members or the clock, restore, repair or import data, need credentials or configuration files, send packets to a BNG, or never end;
+`SKIPPED` names them. Lists are requested without pages, except by the commands.
+
+The script prints its progress on standard error. It exits with 1 if a call fails or takes more than a minute. A row with an error has
+measured a refusal, so give its operation suitable fields in `FIELDS`.
 """
 import argparse
 import http.client

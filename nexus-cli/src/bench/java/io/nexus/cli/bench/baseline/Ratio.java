@@ -2,7 +2,18 @@ package io.nexus.cli.bench.baseline;
 
 import java.util.List;
 
-/** The performance ratios that {@code bench check} tracks. The constants' names are the keys in the baseline file. */
+/**
+ * The performance ratios that {@code bench check} tracks. The constants' names are the keys in the baseline file.
+ *
+ * <p>The two {@code secure_*} ratios are the median of five rounds on warm connections, each in the order secured, plaintext, plaintext,
+ * secured. {@code streamed_miss_of_lookup} divides misses by hits with 1,024 in flight, so it shows whether a busy node still shares its
+ * read barriers. {@code visible_p50_of_allocate} has a tolerance of 200 %, because the delay that it measures includes a fixed timer of 5
+ * ms, which a faster machine does not shorten. The other ratios divide rates that are measured up to minutes apart, so their tolerances
+ * are wide.
+ *
+ * <p>The baseline file omits the five {@code *_of_echo} ratios, which depend more on the machine than on Nexus. {@code nexus bench check}
+ * measures those only for a new baseline file, or for one that has them.
+ */
 public enum Ratio {
     allocate_of_echo(Better.HIGHER, 0.4, "allocation throughput / gRPC echo throughput"),
     lookup_of_echo(Better.HIGHER, 0.4, "subscriber lookup throughput / gRPC echo throughput"),

@@ -17,7 +17,18 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Implements {@code nexus bench peers}. A rival that cannot run is reported in a note; a failure of Nexus ends the run. */
+/**
+ * Implements {@code nexus bench peers}. A rival that cannot run is reported in a note; a failure of Nexus ends the run.
+ *
+ * <p>A warm-up ends once the JIT compiler threads of all nodes together have used under 5 % of a core for two turns of ten seconds, or
+ * for one turn of each job if there are more. {@code --warmup} is its upper limit; under 200 s, Nexus runs without C2, except to measure
+ * a cold start. A warm-up also ends when it has used twice {@code --addresses}; the proxy has at least 2,500 addresses for each second of
+ * the limit. The report says why each warm-up ended, and gives the compiler's share during each measurement. Both need Linux's
+ * {@code /proc}.
+ *
+ * <p>Redis allocates with a script that pops an address and sets two keys; it is pipelined, but single-threaded. PostgreSQL uses a
+ * prepared {@code UPDATE} with {@code SKIP LOCKED} on 64 connections, although it is fastest with 16.
+ */
 public final class PeersRun {
     private static final Set<ComparedSystem> REQUIRED = Set.of(
             ComparedSystem.nexus, ComparedSystem.nexus_streamed, ComparedSystem.nexus_cold, ComparedSystem.radius_http);

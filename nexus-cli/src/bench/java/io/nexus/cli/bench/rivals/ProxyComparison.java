@@ -24,7 +24,17 @@ import java.util.Map;
 import java.util.function.DoubleSupplier;
 import java.util.stream.Stream;
 
-/** Measures logins and Interim-Updates that go to the nodes, which forward them to a FreeRADIUS without pools. */
+/**
+ * Measures logins and Interim-Updates that go to the nodes, which forward them to a FreeRADIUS without pools.
+ *
+ * <p>{@code login_proxy} also writes session records, and calls all three nodes; run it with {@code --in-flight} 64 and 512. With
+ * {@code BENCH_SEPARATE_SECRET=1} in the environment, FreeRADIUS has another secret than the BNG. Its ratios use the best rate of
+ * {@code login_sqlippool}.
+ *
+ * <p>If a run measures both logins and Interim-Updates, they share servers and sessions. They then alternate in the proxy's warm-up, so
+ * Nexus holds more sessions than {@code rlm_sqlippool}; the report says how many. In a closed loop, a session sends accounting far more
+ * often than on a real BNG.
+ */
 final class ProxyComparison {
     static final String LOGIN_PROXY = "login proxy";
     static final String LOGIN_COLD = "login cold";

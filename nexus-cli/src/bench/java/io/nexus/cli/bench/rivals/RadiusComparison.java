@@ -17,7 +17,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Measures RADIUS logins on the HTTP route, directly and through FreeRADIUS. */
+/**
+ * Measures RADIUS logins on the HTTP route, directly and through FreeRADIUS.
+ *
+ * <p>{@code radius_http} alternates RADIUS access and HTTP allocate on one cluster, and divides their median rates. Each call is for a
+ * new subscriber and names one pool, as a {@code Pool-Name} per region does. {@code login_nexus} calls the first node from FreeRADIUS,
+ * and also writes session records.
+ */
 final class RadiusComparison {
     static final String HTTP_ALLOCATE = "http allocate";
     static final String HTTP_ACCESS = "http radius access";

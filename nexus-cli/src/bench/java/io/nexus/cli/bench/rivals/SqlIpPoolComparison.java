@@ -21,7 +21,17 @@ import java.util.List;
 import java.util.function.DoubleSupplier;
 import java.util.stream.Stream;
 
-/** Measures logins and Interim-Updates through FreeRADIUS with rlm_sqlippool. */
+/**
+ * Measures logins and Interim-Updates through FreeRADIUS with rlm_sqlippool.
+ *
+ * <p>{@code login_sqlippool} uses the installed package's schema and stored procedure, on PostgreSQL with fsync and one synchronous
+ * standby: two copies instead of three, and no {@code radacct} table. Its table starts with {@code --addresses} expired leases and a
+ * tenth as many live ones, so that the planner chooses the right indexes. It reads {@code /etc/freeradius/3.0}, which needs root or the
+ * group {@code freerad}.
+ *
+ * <p>{@code login_sqlippool} also reports its best rate with 8, 16, 32 or 64 in flight, up to {@code --in-flight}. {@code --in-flight}
+ * also sets the threads and connections of FreeRADIUS, at most 64 except for {@code login_nexus}.
+ */
 final class SqlIpPoolComparison {
     static final String LOGIN_SQLIPPOOL = "login sqlippool";
     static final String ACCOUNTING_SQLIPPOOL = "accounting sqlippool";

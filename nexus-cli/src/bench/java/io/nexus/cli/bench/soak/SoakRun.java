@@ -26,7 +26,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
-/** Implements {@code nexus bench soak}: creates the sessions, and keeps them reporting through a BNG restart and a killed node. */
+/**
+ * Implements {@code nexus bench soak}: creates the sessions, and keeps them reporting through a BNG restart and a killed node.
+ *
+ * <p>Before the measured time, all subscribers log in, 512 at a time. With {@code --starts-only}, the nodes learn each session from its
+ * Start, which is faster, but its accounting packets have no Class. After a fifteenth of the time, one BNG is off for 10 s, and sends an
+ * Accounting-On. Its subscribers redial, 128 at a time. After a quarter, and after the redials, node {@code n1} gets SIGKILL, and starts
+ * again 10 s later.
+ *
+ * <p>A BNG transmits a request every three seconds: twice to its node, and then twice to the next. It skips a silent node for a minute,
+ * or until {@code /ready} is 200. A request's time includes all of this, so a killed node causes times of six seconds. With
+ * {@code --nodes 1}, requests that overlap the outage do not count.
+ *
+ * <p>Each minute, the test prints the rate, the failures, the slowest request and each node's resident memory. {@code uncommitted} counts
+ * the accounting packets that a node acknowledged before their commit. The summary adds the response time of the Accounting-On, and the
+ * slowest accounting packet in the minute after {@code /ready} was 200.
+ */
 public final class SoakRun {
     private static final int PROXY_PORT_OFFSET = 30;
     private static final int RADIUS_PORT_OFFSET = 38;

@@ -25,6 +25,16 @@ import java.util.concurrent.TimeUnit;
 /**
  * Compares the nodes' CPU time for two ways to keep the same leases: renewing each, and synchronizing the BNGs' tables. The
  * first BNG has a tenth of the leases and the second a hundredth, which shows how a table's time grows with its size.
+ *
+ * <p>{@code --calls}, {@code --target} and {@code --in-flight} apply only while the pools fill. All measured calls are unary, and are
+ * spread over the nodes. A failed call fails the run. Every CPU figure is the sum of all nodes, without their JIT compiler threads. The
+ * idle figure is measured while the nodes hold all leases and get no calls. An open loop renews one-hour leases at their real rate, which
+ * is their number divided by 1,800 s. All BNGs call at the same instant, every ten seconds. The log entries are the applied batches of
+ * all segments. Each BNG sends its unchanged table once. The CPU time is divided by 15 minutes, the interval between real tables. The sum
+ * of calls and tables is divided by the renewals, each above idle. The target is at most 10 %.
+ *
+ * <p>The first two BNGs send their tables in turn, beside 50 lookups and 50 allocations per second. The target for the ratio of the
+ * medians is at most 12.
  */
 final class KeepLeasesWorkload implements Workload {
     private static final int DEFAULT_BNGS = 20;

@@ -22,6 +22,23 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * Measures logins while all BNGs send their session tables after an outage of the cluster, and compares them with
  * logins before it. The run fails if a login fails, a table stays incomplete or a node exits.
+ *
+ * <p>The BNGs share {@code --pools} times {@code --subscribers} sessions evenly. Each BNG is a {@code SyncingGateway} with its own
+ * connections, so it obeys the responses, gives up an attempt after two seconds, and retries until {@code --timeout}, as a real one does.
+ * {@code NEXUS_CLI_JAVA_OPTS} sizes the load generator, which needs about 1 KB of heap for each session. The nodes get the heap, direct
+ * memory and caches of a 2 GB machine.
+ *
+ * <p>The BNGs start their sessions, {@code --in-flight} at a time, and complete their first tables. After the warm-up, in the phase
+ * {@code quiet}, new subscribers log in for {@code --duration}, in an open loop of 200 per second or {@code --rate}. Each BNG still sends
+ * its routine table every 15 minutes. All nodes get SIGSTOP for 35 s, which makes every table due. Unlike a restart, this keeps their
+ * compiled code, so both phases measure equally warm nodes. One login in each pool shows that its segment has a leader again. Some BNGs
+ * already begin their tables meanwhile. In the phase {@code beside tables}, all BNGs call at the same instant, and subscribers log in at
+ * the same rate as before. The phase ends when every segment has a new complete table of every BNG, and a further call of each BNG shows
+ * that Nexus wants no second table or answer.
+ *
+ * <p>A login's latency includes the client's retries. The exit code is 1 if a login fails, the tables are not complete after ten minutes,
+ * Nexus ends a session, or a node exits. gRPC does not log every failure to allocate a buffer, so the nodes run with
+ * {@code -XX:AbortVMOnException=MemoryError}. A node that runs out of buffers or heap then exits, and its log names the error.
  */
 final class OutageWorkload implements Workload {
     private static final int DEFAULT_BNGS = 100;
