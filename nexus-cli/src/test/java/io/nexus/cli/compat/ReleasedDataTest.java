@@ -14,7 +14,23 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The current code opens what a release stored, and answers as that release did. */
+/**
+ * The current code opens what a release stored, and answers as that release did.
+ *
+ * <p>Below level 5, the test expects {@code UPGRADE_NOT_FINALIZED} for a write. It then makes a backup, finalizes, and compares all
+ * answers.
+ *
+ * <p>From level 4, the data includes two BNGs that synchronize, and the addresses that a run of {@code nexus bng sync} has protected. The
+ * BNGs have filled their pool, so a build that loses a claim is caught when it gives that address to a new subscriber. The upload of one
+ * BNG's session table is still unfinished, and the test completes it with the table token that the release issued. From level 5, the data
+ * also includes a RADIUS BNG that sends tables, an address that waits for those tables, a pool that has grown over a listed session, and
+ * a learning pool that waits for lost leases.
+ *
+ * <p>For the fixtures up to level 2, the test confirms the real time first, so the short-lived state has ended when it compares the
+ * answers. From level 3, it confirms the time only afterwards. The leases of a BNG that synchronizes appear in the answers on every date,
+ * because after a restore Nexus counts the BNG's silence from zero. An export gives those leases seven days, so they have always expired
+ * by the time the test imports it.
+ */
 @Timeout(value = 5, unit = TimeUnit.MINUTES) // a recorded watch would wait forever for a missing change
 class ReleasedDataTest {
     private static final String WRITE = "POST /allocate {\"subscriber_id\":\"upgraded\",\"pool_id\":\"spare\"}";

@@ -20,7 +20,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
 
-/** The small pool of a scenario for claims, tables or listings, with the commands that concern the whole pool. */
+/**
+ * The small pool of a scenario for claims, tables or listings, with the commands that concern the whole pool.
+ *
+ * <p>A scenario sends the requests of a BNG through {@code ApiSession}, its session tables through {@code SyncingBng}, and the steps of
+ * {@code nexus bng sync} through {@code Listing}.
+ */
 final class ScenarioPool {
     /** The address that the sessions of a scenario use, unless it gives them another. */
     static final Prefix ADDRESS = PoolSpecs.prefix("10.0.0.50");
