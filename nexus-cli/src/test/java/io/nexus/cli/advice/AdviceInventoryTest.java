@@ -22,7 +22,7 @@ import picocli.CommandLine;
 /**
  * Requires a test for each command that a message prints, so that no new advice reaches an operator untried.
  *
- * <p>A command that only shows something must be in that test's list, whose entries run against a node. Any other command needs a test
+ * <p>A command that only shows something must be in this test's list, whose entries run against a node. Any other command needs a test
  * with {@code @FollowsAdvice}, which provokes the condition, runs the printed text through {@code OperatorShell.follow}, and checks that
  * the condition ends and that other subscribers can log in. {@code advice-without-scenario.txt} lists the commands without such a test,
  * with the reasons.
