@@ -9,8 +9,8 @@ import re
 import sys
 from pathlib import Path
 
-# The search omits the internals, and the pages that only point to another page.
-EXCLUDED = re.compile(r"docs/(design/|development/|(BENCHMARKS|RADIUS|RECOVERY)\.html)")
+# The search omits the internals.
+EXCLUDED = re.compile(r"docs/(design|development)/")
 
 # The factor by which the search multiplies a page's score. The first matching row applies, and a guide matches none.
 # The generated lists have a short heading for every operation, so without a factor they would win most searches.

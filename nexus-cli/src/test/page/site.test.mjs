@@ -66,12 +66,12 @@ test("the navigation has the sections of the index", async () => {
   await open("index.html");
   const labels = await page.locator(".md-nav--primary > .md-nav__list > .md-nav__item--nested > label").allInnerTexts();
 
-  assert.deepEqual(labels.slice(0, 3).map((label) => label.trim()), ["Start", "Connect a gRPC BNG", "Connect RADIUS"]);
+  assert.deepEqual(labels.slice(0, 3).map((label) => label.trim()), ["Start", "Install", "Connect a gRPC BNG"]);
 });
 
 test("a search result leads to its heading", async () => {
   await search("hidden attributes");
-  await page.locator('.md-search-result a[href$="radius-endpoint.html#hidden-attributes"]').click();
+  await page.locator('.md-search-result a[href$="radius-proxy.html#hidden-attributes"]').click();
 
   assert.match(await page.locator(":target").innerText(), /^Hidden attributes/);
 });

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Real nodes under load and every fault there is. {@code -Dseed=N} draws the same faults again, and
- * {@code -Dnexus.nemesis.minutes=60} goes on for an hour: see docs/development/fault-injection.md.
+ * {@code -Dnexus.nemesis.minutes=60} goes on for an hour: see docs/development/testing.md#fault-injection.
  *
  * <p>The gate passes {@code -DexcludedGroups=release}, which runs six fixed faults on three nodes: a torn power cut of all nodes, a
  * leader's stalled disk, a kill, a pause, a full disk, and a join and leave.
