@@ -10,7 +10,7 @@ bngs:
     # The command is a list of arguments, and runs without a shell. Quote an argument that contains a comma.
     command: [ssh, bng-1, "accel-cmd show sessions username,calling-sid,ip,ip6,ip6-dp"]
 
-  # This BNG lists its PPPoE and DHCP sessions with separate commands, so each entry names the pools that its listing covers.
+  # This BNG lists its PPPoE and DHCP sessions with separate commands, so each entry names the pools that its session table covers.
   # An entry that names a pool group follows the current members of that group.
   - name: bng-2
     command: [ssh, bng-2, "/ppp active print terse without-paging"]

@@ -521,7 +521,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: nexus, bng: edge, address: 192.0.2.1, source: 192.0.2.9, severity: warning}
             exp_annotations:
-              summary: BNG edge (192.0.2.1) no longer reports through one of its nodes or RADIUS servers.
+              summary: BNG edge (192.0.2.1) no longer sends accounting through one of its nodes or RADIUS servers.
               runbook_url: docs/operations/runbook.md#nexusbngpathsilent
 
   - name: NexusTwoAllocators
@@ -553,7 +553,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: nexus, bng: edge, address: 192.0.2.1, source: 192.0.2.9, severity: warning}
             exp_annotations:
-              summary: BNG edge (192.0.2.1) reported a session that Nexus took for ended.
+              summary: BNG edge (192.0.2.1) sent accounting for a session that Nexus took for ended.
               runbook_url: docs/operations/runbook.md#nexusbnginferencedisproved
 
   - name: NexusBngDuplicateId
@@ -662,7 +662,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: nexus, severity: warning}
             exp_annotations:
-              summary: Silence ends no RADIUS session, because a node is down or drops reports.
+              summary: Silence ends no RADIUS session, because a node is down or drops accounting packets.
               runbook_url: docs/operations/runbook.md#nexussessionexpirysuspended
 
   - name: NexusBngNoInterimUpdates

@@ -271,7 +271,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: BNG {{ $labels.bng }} ({{ or $labels.address $labels.source }}) no longer reports through one of its nodes or RADIUS servers.
+          summary: BNG {{ $labels.bng }} ({{ or $labels.address $labels.source }}) no longer sends accounting through one of its nodes or RADIUS servers.
           runbook_url: docs/operations/runbook.md#nexusbngpathsilent
 
       - alert: NexusBngInferenceDisproved
@@ -280,7 +280,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: BNG {{ $labels.bng }} ({{ or $labels.address $labels.source }}) reported a session that Nexus took for ended.
+          summary: BNG {{ $labels.bng }} ({{ or $labels.address $labels.source }}) sent accounting for a session that Nexus took for ended.
           runbook_url: docs/operations/runbook.md#nexusbnginferencedisproved
 
       - alert: NexusBngDuplicateId
@@ -316,7 +316,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Silence ends no RADIUS session, because a node is down or drops reports.
+          summary: Silence ends no RADIUS session, because a node is down or drops accounting packets.
           runbook_url: docs/operations/runbook.md#nexussessionexpirysuspended
 
       - alert: NexusBngNoInterimUpdates

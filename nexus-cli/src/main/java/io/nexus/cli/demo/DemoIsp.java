@@ -94,7 +94,7 @@ public final class DemoIsp {
         refuseLogins();
         return List.of(
                 summary,
-                "on purpose, two sessions report " + jane.address()
+                "on purpose, two sessions send accounting for " + jane.address()
                         + ", three logins fail, and bng-york-1 will fall silent");
     }
 

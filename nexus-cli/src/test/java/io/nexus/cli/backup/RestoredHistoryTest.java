@@ -48,7 +48,7 @@ class RestoredHistoryTest {
                             IP,
                             "--at",
                             lostSince.minusSeconds(1_800).toString()))
-                    .contains("bob", "the BNG's report alone")
+                    .contains("bob", "the BNG's accounting alone")
                     .doesNotContain("may be wrong");
             assertThat(run(node, "whohad", IP, "--at", lostSince.toString())).contains("may have lost sessions");
             assertThat(run(node, "whohad", IP, "--csv")).contains(",warnings", ",released,LOST_WRITES");

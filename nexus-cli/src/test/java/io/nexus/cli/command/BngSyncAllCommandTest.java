@@ -125,7 +125,7 @@ final class BngSyncAllCommandTest {
         assertThat(syncAll(ExitCode.VIOLATED, conflict))
                 .containsExactly("bng-5: differences remain: 0 agreed, 1 conflict.");
         assertThat(syncAll(ExitCode.REFUSED, conflict + "- {name: bng-4, command: [printf, 10.0.0.4]}"))
-                .anyMatch(line -> line.startsWith("bng-4: failed: The listing looks cut short"));
+                .anyMatch(line -> line.startsWith("bng-4: failed: The session table looks cut short"));
     }
 
     @Test

@@ -110,7 +110,7 @@ final class BngSyncCommandTest {
         assertThat(sync(ExitCode.VIOLATED, "bng-1 --apply", "echo", listing))
                 .containsPattern("10.0.0.9 +homes +only_bng +bob .* protected");
         nexus.ok("lookup user4");
-        assertThat(nexus.ok("explain 10.0.0.9")).contains("in the session listing of bng-1");
+        assertThat(nexus.ok("explain 10.0.0.9")).contains("in the session table of bng-1");
         assertThat(sync(ExitCode.OK, COMPLETE, "echo", listing.replace("eve", "user3")))
                 .containsPattern("user4 +bng-1 +S4 +ended");
         assertThat(sync(ExitCode.OK, "bng-1", "echo", "10.0.0.2 10.0.0.3 10.0.0.9"))
@@ -119,7 +119,7 @@ final class BngSyncCommandTest {
         nexus.ok("backup", dir.resolve("backup"));
         try (EmbeddedNode restored = new EmbeddedNode(dir.resolve("restored"))) {
             NodeCommands.of(restored.grpc()).ok("restore", dir.resolve("backup"));
-            assertThat(NodeCommands.of(restored.grpc()).ok("explain 10.0.0.9")).contains("in the session listing");
+            assertThat(NodeCommands.of(restored.grpc()).ok("explain 10.0.0.9")).contains("in the session table");
         }
     }
 
@@ -131,7 +131,7 @@ final class BngSyncCommandTest {
         Path file = Files.writeString(dir.resolve("table"), "10.0.0.2\n");
 
         assertThat(sync(ExitCode.REFUSED, COMPLETE, "true")).contains("no address");
-        assertThat(sync(ExitCode.REFUSED, COMPLETE, "cat", file)).contains("2 sessions that reported on time");
+        assertThat(sync(ExitCode.REFUSED, COMPLETE, "cat", file)).contains("2 sessions that sent accounting on time");
         assertThat(sync(ExitCode.REFUSED, COMPLETE, "echo", "10.0.0.2 10.0.0.3\n--More--"))
                 .contains("prompt of a pager");
         assertThat(sync(ExitCode.FAILED, COMPLETE + " --force", "false")).contains("exit code is 1");
@@ -260,7 +260,7 @@ final class BngSyncCommandTest {
         assertThat(sync(ExitCode.OK, COMPLETE, "echo", rows + "user100 10.0.0.10"))
                 .contains("1 doubtful");
         assertThat(sync(ExitCode.REFUSED, COMPLETE, "echo", rows + "action timed out"))
-                .contains("Line 4 of the listing is no part of a table");
+                .contains("Line 4 of the text is no part of a session table");
         assertThat(sync(
                         ExitCode.VIOLATED,
                         "bng-1",
@@ -269,7 +269,7 @@ final class BngSyncCommandTest {
                 .as("the holder of an unlisted prefix has a row without an address")
                 .doesNotContain("doubtful");
         nexus.ok("lookup user100");
-        assertThat(nexus.ok("explain 10.0.0.50")).contains("in the session listing of bng-1");
+        assertThat(nexus.ok("explain 10.0.0.50")).contains("in the session table of bng-1");
     }
 
     @Test
@@ -283,10 +283,10 @@ final class BngSyncCommandTest {
         assertThat(sync(ExitCode.OK, COMPLETE, "echo", "10.0.0.2 up\n10.0.0.20> up"))
                 .contains("1 agreed, 1 only_nexus, 11 doubtful.");
         nexus.ok("lookup user200");
-        assertThat(nexus.ok("explain 10.0.0.202")).contains("in the session listing of bng-1");
+        assertThat(nexus.ok("explain 10.0.0.202")).contains("in the session table of bng-1");
         nexus.ok("pool create wide --cidr 10.1.0.0/16");
         assertThat(sync(ExitCode.REFUSED, COMPLETE, "echo", "10.0.0.2 up\n10.1... up"))
-                .contains("Line 2 of the listing shows too little of its address");
+                .contains("Line 2 of the session table shows too little of its address");
     }
 
     @Test
@@ -299,7 +299,7 @@ final class BngSyncCommandTest {
 
         sync(ExitCode.OK, COMPLETE + " --every 5m", "echo", "user98 10.0.0.98\nanne   10.0.0.10");
 
-        assertThat(nexus.ok("explain 10.0.0.100")).contains("in the session listing of bng-1");
+        assertThat(nexus.ok("explain 10.0.0.100")).contains("in the session table of bng-1");
     }
 
     @ParameterizedTest
@@ -317,7 +317,7 @@ final class BngSyncCommandTest {
                 assertThat(sync(ExitCode.OK, regular, "echo", heading + rows)).contains("doubtful"));
         for (int table = 0; table < 2; table++) {
             assertThat(sync(ExitCode.OK, regular, "echo", heading + rows)).contains("1 agreed, 1 doubtful.");
-            assertThat(nexus.ok("explain 10.0.0.100")).contains("in the session listing of bng-1");
+            assertThat(nexus.ok("explain 10.0.0.100")).contains("in the session table of bng-1");
         }
     }
 
@@ -346,7 +346,7 @@ final class BngSyncCommandTest {
         assertThat(sync(ExitCode.OK, COMPLETE, "echo", rows + "user3,\nuser4,10.0.0.4\nuser5,10.0.0.5\nuser6,10.0.0.6"))
                 .contains("4 agreed, 1 doubtful.");
         assertThat(sync(ExitCode.REFUSED, COMPLETE, "echo", rows + "user3,\nuser4,\nuser5,\nuser6,"))
-                .contains("lacks 4 sessions that reported on time");
+                .contains("lacks 4 sessions that sent accounting on time");
     }
 
     @Test
@@ -439,7 +439,7 @@ final class BngSyncCommandTest {
         connect(2, false);
 
         assertThat(nexus.ok("radius report"))
-                .contains("Findings:", "Not every session had to report")
+                .contains("Findings:", "Not every session had to send accounting")
                 .doesNotContain("Not safe", "Steps:", "BLOCKED BY", "old allocator", "shadow");
     }
 }

@@ -48,7 +48,7 @@ public record ListingStep(
                 || fromUnit >>> Integer.SIZE != 0
                 || entries.size() > ENTRIES_MAX) {
             throw new IllegalArgumentException(
-                    "The BNG, age, period, position or size of a listing step is out of range");
+                    "The BNG, age, period, position or size of a session table's step is out of range");
         }
     }
 

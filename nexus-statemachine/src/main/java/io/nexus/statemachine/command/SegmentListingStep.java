@@ -63,7 +63,7 @@ public sealed interface SegmentListingStep extends SyncCommand {
                     || bng.isOnApi()
                     || ageMillis < 0
                     || periodMillis <= 0) {
-                throw new IllegalArgumentException("The BNG, age or period of a listing step is out of range");
+                throw new IllegalArgumentException("The BNG, age or period of a session table's step is out of range");
             }
         }
     }
@@ -76,7 +76,7 @@ public sealed interface SegmentListingStep extends SyncCommand {
                     || !new Attachment(label, "").isPossible()
                     || periodMillis <= 0
                     || reason.codePointCount(0, reason.length()) > TableFailureRow.REASON_LENGTH_MAX) {
-                throw new IllegalArgumentException("The BNG, period or reason of a failed listing is out of range");
+                throw new IllegalArgumentException("The BNG, period or reason of a failed session table is out of range");
             }
         }
     }

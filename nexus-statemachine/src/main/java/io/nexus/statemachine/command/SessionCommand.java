@@ -85,7 +85,7 @@ public sealed interface SessionCommand extends Command.Extension {
         public Report {
             named = List.copyOf(named);
             if (leaseSeconds < 1 || leaseSeconds > PoolRules.TTL_SECONDS_MAX || taggedUnit < NO_UNIT) {
-                throw new IllegalArgumentException("lease time or unit of a report out of range");
+                throw new IllegalArgumentException("lease time or unit of an accounting packet out of range");
             }
         }
 

@@ -43,7 +43,7 @@ public record ReportTiming(
     public ReportTiming {
         TextLimit.require("path", path, PATH_BYTES_MAX);
         if (featureLevel < FeatureLevel.LEVEL_2 || featureLevel > SessionRuleLevel.NEWEST) {
-            throw new IllegalArgumentException("The feature level does not fit the report: " + featureLevel);
+            throw new IllegalArgumentException("The feature level does not fit the accounting packet: " + featureLevel);
         }
         if (ageMillis < 0 || ageMillis > Expiry.MILLIS_MAX || eventMillis < 0 || eventMillis > Expiry.MILLIS_MAX) {
             throw new IllegalArgumentException("A time of an accounting packet is out of range");

@@ -51,7 +51,7 @@ class StoredRejectionCoverageTest {
             "Pool %s may have lost writes",
             "The new addresses of pool %s",
             " that may use some of them",
-            ", so they wait until the BNGs have reported",
+            ", so they wait until the BNGs have sent accounting",
             "Free addresses of pool %s ",
             ", so a request without a gateway id must name its address",
             " to a client without a BNG, such as billing",

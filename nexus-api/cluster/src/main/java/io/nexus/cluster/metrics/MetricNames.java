@@ -132,7 +132,7 @@ public final class MetricNames {
             counter(ALLOCATIONS, "Allocate requests by result: created, existing or an error reason", "pool", "result"),
             counter(
                     ADDRESS_CONFLICTS,
-                    "Accounting reports and refused reclaims that show two sessions on one address",
+                    "Accounting packets and refused reclaims that show two sessions on one address",
                     "pool"),
             counter(
                     SESSION_RULES,
@@ -217,10 +217,10 @@ public final class MetricNames {
                     "Addresses freed by inference, by event: inferred, reused or disproved; every voting replica counts each",
                     "event",
                     "cause"),
-            gauge(EXPIRY_SUSPENDED, "1 while silence ends no RADIUS session, because a node is down or drops reports"),
+            gauge(EXPIRY_SUSPENDED, "1 while silence ends no RADIUS session, because a node is down or drops accounting packets"),
             gauge(
                     BNG_SILENT_PATHS,
-                    "Nodes or RADIUS servers through which a reporting BNG's sessions no longer report",
+                    "Nodes or RADIUS servers through which an otherwise active BNG no longer sends accounting",
                     "bng",
                     "address",
                     "source"),
@@ -232,7 +232,7 @@ public final class MetricNames {
                     "source"),
             gauge(
                     BNG_DISPROVED,
-                    "1 for an hour after the BNG has reported a session that Nexus took for ended",
+                    "1 for an hour after the BNG has sent accounting for a session that Nexus took for ended",
                     "bng",
                     "address",
                     "source"),
@@ -271,14 +271,14 @@ public final class MetricNames {
             gauge(BNGS, "BNGs with sessions by state: reporting, silent or no_interim_updates", "state"),
             gauge(
                     BNG_SILENT,
-                    "1 if the BNG has sent no accounting report or API call for two intervals",
+                    "1 if the BNG has sent no accounting packet or API call for two intervals",
                     "bng",
                     "address",
                     "source"),
             gauge(BNG_LEASES, "Leases of the BNG's sessions, in all pools", "bng", "address", "source"),
             gauge(
                     BNG_LAST_REPORT,
-                    "Time of the BNG's latest accounting report; 0 if none has arrived",
+                    "Time of the BNG's latest accounting packet; 0 if none has arrived",
                     "bng",
                     "address",
                     "source"),

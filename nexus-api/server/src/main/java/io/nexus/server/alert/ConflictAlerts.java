@@ -30,7 +30,7 @@ final class ConflictAlerts {
         String place = address + " in pool " + report.getPoolId();
         String parties = caller.isUnlimited()
                 ? "The holder is " + party(report.getHolder()) + ", and " + party(report.getReporter())
-                        + " reports the address too. "
+                        + " claims the address too. "
                 : "";
         Alert.Builder alert = AlertKind.ADDRESS_CONFLICT
                 .alert(
@@ -44,7 +44,7 @@ final class ConflictAlerts {
                     .build();
         }
         if (!conflict.isLasting()) {
-            return alert.setAdvice(parties + "The holder has not reported since then, so its Stop may have been lost.")
+            return alert.setAdvice(parties + "The holder has sent no accounting since then, so its Stop may have been lost.")
                     .build();
         }
         if (!caller.isOwnUser(

@@ -90,7 +90,7 @@ final class LearningAlerts {
 
     private static Alert awaitsReports(String id, TableWait wait, Severity severity) {
         return AlertKind.POOL_AWAITS_TABLE
-                .alert(severity, id, "The new addresses of pool " + id + " wait for the reports of its BNGs")
+                .alert(severity, id, "The new addresses of pool " + id + " wait for accounting from its BNGs")
                 .setAdvice(wait.getSummary())
                 .addAllCommands(commands(id, wait.getBngsList()))
                 .build();
@@ -126,7 +126,7 @@ final class LearningAlerts {
                     + " without it.";
         }
         String outlook = causes.isEmpty()
-                ? " A pool that only BNGs use resumes by itself once they have reported. If you resume a pool"
+                ? " A pool that only BNGs use resumes by itself once they have sent accounting. If you resume a pool"
                         + " earlier, it may give out an address that is in use."
                 : causes + " Repair the BNG, or waive it. After a waiver, the pool may give out an address that is in"
                         + " use at that BNG.";

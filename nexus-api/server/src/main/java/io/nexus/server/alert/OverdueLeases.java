@@ -52,7 +52,7 @@ public final class OverdueLeases {
         long total = byCommand.values().stream().mapToLong(Long::longValue).sum();
         return alert.toBuilder()
                 .setAdvice((total == 1 ? "1 lease has" : total + " leases have")
-                        + " stopped reporting, and may have no session. " + BngLabels.SYNC_ADVICE
+                        + " stopped receiving accounting, and may have no session. " + BngLabels.SYNC_ADVICE
                         + " If the sessions are up: " + alert.getAdvice())
                 .clearCommands()
                 .addAllCommands(byCommand.entrySet().stream()

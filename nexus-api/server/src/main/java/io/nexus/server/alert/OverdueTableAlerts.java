@@ -63,7 +63,7 @@ final class OverdueTableAlerts {
                         (mayName ? "BNG " + bng.label() : "A BNG") + " has sessions in " + pools
                                 + ", but sends session tables only for other pools")
                 .setAdvice(
-                        "Accounting alone decides when those addresses are reused, so a lost or false report can cause a duplicate."
+                        "Accounting alone decides when those addresses are reused, so a lost or false accounting packet can cause a duplicate."
                                 + " Add each pool, or its pool group, to `pools` of the BNG's entry in the timer's file, and check that the"
                                 + " entry's command lists those sessions. The next table then ends this alert.")
                 .addCommands(Remedy.nexus("pool show").operand(first).text())

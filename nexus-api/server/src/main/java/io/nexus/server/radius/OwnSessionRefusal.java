@@ -35,7 +35,7 @@ final class OwnSessionRefusal {
                 + (holder.sessionId().isEmpty() ? "" : " " + holder.sessionId())
                 + (holder.bng().isEmpty() ? "" : " at " + holder.bng()) + ".";
         if (session != null && session.isReporting() && !session.id().isEmpty()) {
-            message += " It last reported at " + Instant.ofEpochSecond(session.seenAtMillis() / 1_000)
+            message += " It last sent accounting at " + Instant.ofEpochSecond(session.seenAtMillis() / 1_000)
                     + ". To end it, run `"
                     + Remedy.nexus("disconnect")
                             .operand(unit.prefix().address())

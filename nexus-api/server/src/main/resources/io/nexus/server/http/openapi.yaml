@@ -1638,7 +1638,7 @@ paths:
       description: >-
         Nexus keeps or releases the addresses according to Acct-Status-Type. A request with the header
         X-FreeRADIUS-Section gets 503 instead of 401, 403 or 429, so that FreeRADIUS does not acknowledge it.
-        An Interim-Update of a known session and a report outside all pools get 204 even without a quorum.
+        An Interim-Update of a known session and an accounting packet outside all pools get 204 even without a quorum.
       parameters:
         - $ref: '#/components/parameters/RadiusSubscriber'
         - $ref: '#/components/parameters/RadiusGateway'
@@ -1656,7 +1656,7 @@ paths:
         - name: late
           in: query
           schema: {type: string, enum: [wait, fail]}
-          description: With `fail`, a report that still needs its commit after 0.7 seconds fails. Defaults to `wait`.
+          description: With `fail`, an accounting packet that still needs its commit after 0.7 seconds fails. Defaults to `wait`.
         - name: accounting_on
           in: query
           schema: {type: string, enum: [apply, ignore]}
@@ -2508,7 +2508,7 @@ components:
         running_session:
           type: boolean
           description: >-
-            For imports: a RADIUS session already uses ip. If the lease expires without a login or report, its address
+            For imports: a RADIUS session already uses ip. If the lease expires without a login or accounting packet, its address
             becomes suspect. Ignored without ip, in an offer and for a pool group.
         imported:
           type: boolean
@@ -2703,13 +2703,13 @@ components:
           description: The regular tables of a RADIUS BNG. ON_TIME, OVERDUE (a pool has missed three) or FAILING (none has been accepted). Empty if it sends none.
         identities: {type: array, items: {$ref: '#/components/schemas/BngIdentity'}, description: At most 8.}
         state: {type: string, description: 'REPORTING, SILENT or NO_INTERIM_UPDATES.'}
-        last_report_ms: {type: integer, description: Unix milliseconds. 0 if no report has arrived.}
+        last_report_ms: {type: integer, description: Unix milliseconds. 0 if no accounting packet has arrived.}
         requested_interval_seconds: {type: integer, description: The Acct-Interim-Interval that fits the pool's lease time.}
         observed_interval_seconds: {type: integer, description: 0 if unknown.}
         interval_too_long: {type: boolean, description: The observed interval is more than 1.5 times the requested one.}
         sessions: {type: integer, description: An estimate from the leases.}
         leases: {type: integer, description: In all pools. A dual-stack session has several.}
-        conflicts: {type: integer, description: Reports that showed two sessions on one address.}
+        conflicts: {type: integer, description: Accounting packets that showed two sessions on one address.}
         pools:
           type: array
           items: {$ref: '#/components/schemas/BngPool'}
@@ -2719,7 +2719,7 @@ components:
           items: {$ref: '#/components/schemas/BngPath'}
           description: Silent ones first. At most 4, or 32 with `name_or_address`.
         unmeasured_sessions: {type: integer, description: An estimate of those of which no Interim-Update has come on time yet.}
-        disproved_ms: {type: integer, description: When a session last reported after Nexus had taken it for ended. 0 if none has.}
+        disproved_ms: {type: integer, description: When a session last sent accounting after Nexus had taken it for ended. 0 if none has.}
         sync: {$ref: '#/components/schemas/BngSync'}
         synchronizes: {type: boolean, description: The BNG calls SyncGateway. Also set if the caller gets zeros in `sync`.}
         kept: {type: integer, description: The addresses that the BNG keeps from other subscribers without a lease.}
@@ -2761,7 +2761,7 @@ components:
 
     BngPath:
       type: object
-      description: A node, FreeRADIUS server or shadow source through which sessions of a BNG last reported.
+      description: A node, FreeRADIUS server or shadow source through which sessions of a BNG last sent accounting.
       required: [name, sessions, last_report_ms, silent]
       properties:
         name: {type: string}
@@ -3255,7 +3255,7 @@ components:
         id: {type: string, description: Acct-Session-Id.}
         state:
           type: string
-          description: OPEN, PENDING (a login that has not reported yet), CONFLICT (a session of another line), CLAIM (a BNG on the API) or UNLISTED (sessions whose ids are unknown).
+          description: OPEN, PENDING (a login that has sent no accounting yet), CONFLICT (a session of another line), CLAIM (a BNG on the API) or UNLISTED (sessions whose ids are unknown).
         bng: {type: string, description: A name or an address.}
         last_seen_ms: {type: integer, description: Unix milliseconds.}
 
@@ -3276,7 +3276,7 @@ components:
           items: {$ref: '#/components/schemas/AsOf'}
           description: Position and staleness of the data that the node read.
         answered_by: {type: string, description: Id of the responding node.}
-        expiry_suspended: {type: boolean, description: 'A node is down or drops reports, so silence ends no session.'}
+        expiry_suspended: {type: boolean, description: 'A node is down or drops accounting packets, so silence ends no session.'}
         tables:
           type: array
           description: 'Only with a name or address: the regular session tables of these RADIUS BNGs, which need not have a session. At most 20.'
@@ -3389,7 +3389,7 @@ components:
       properties:
         bng: {type: string}
         step: {type: string, description: 'SHADOW, MOVING, MOVED or MOVING_BACK.'}
-        copied_sessions: {type: integer, description: An estimate of those whose latest report was a copy.}
+        copied_sessions: {type: integer, description: An estimate of those whose latest accounting packet was a copy.}
         direct_sessions: {type: integer, description: An estimate of the others.}
         blocked_by: {type: array, items: {type: string}, description: The reasons of the obstacles to its next step.}
         next: {type: string, description: What to do next.}
@@ -3416,8 +3416,8 @@ components:
         reports: {type: integer}
         interim_updates: {type: integer}
         first_seen_in_interim: {type: integer, description: 'Sessions of which Nexus knew nothing before an Interim-Update.'}
-        unrecorded: {type: integer, description: 'Reports that failed, or whose address got no lease although a pool contains it.'}
-        last_failure: {type: string, description: 'The cause of the latest unrecorded report.'}
+        unrecorded: {type: integer, description: 'Accounting packets that failed, or whose address got no lease although a pool contains it.'}
+        last_failure: {type: string, description: 'The cause of the latest unrecorded packet.'}
         first_report_ms: {type: integer, description: 'May precede the period.'}
 
     RadiusMissingAttribute:
@@ -3426,9 +3426,9 @@ components:
       required: [bng, attribute, logins, reports]
       properties:
         bng: {type: string}
-        attribute: {type: string, description: 'USER_NAME, NAS_IDENTIFIER, ACCT_SESSION_ID, CIRCUIT_ID, CLASS (that of Nexus), ACCT_DELAY_TIME, ADDRESS (the report named none) or FURTHER_ADDRESS (it named fewer than its login got).'}
+        attribute: {type: string, description: 'USER_NAME, NAS_IDENTIFIER, ACCT_SESSION_ID, CIRCUIT_ID, CLASS (that of Nexus), ACCT_DELAY_TIME, ADDRESS (the accounting packet named none) or FURTHER_ADDRESS (it named fewer than its login got).'}
         logins: {type: integer, description: The logins without it that got a lease.}
-        reports: {type: integer, description: 'The reports without it, except those of services.'}
+        reports: {type: integer, description: 'The accounting packets without it, except those of services.'}
 
     RadiusSender:
       type: object
@@ -3449,7 +3449,7 @@ components:
 
     RadiusUncoveredRange:
       type: object
-      description: 'Addresses or prefixes that one BNG reported and that no pool contains, within an aligned block of 256.'
+      description: 'Addresses or prefixes that appear in the accounting of one BNG and that no pool contains, within an aligned block of 256.'
       required: [bng, space, first, last, count]
       properties:
         bng: {type: string}
@@ -3467,7 +3467,7 @@ components:
         pool_id: {type: string}
         holder: {$ref: '#/components/schemas/RadiusConflictParty', description: Has the lease.}
         reporter: {$ref: '#/components/schemas/RadiusConflictParty'}
-        state: {type: string, description: 'LASTING: both sessions still report, or the holder has an allocation that RADIUS does not manage. RECLAIM_REFUSED: a BNG on the API tried to reclaim the address in the last 30 minutes. HOLDER_SILENT: the holder has not reported since the conflict began, so its Stop was probably lost. ENDED: one of the sessions has stopped or expired.'}
+        state: {type: string, description: 'LASTING: both sessions still send accounting, or the holder has an allocation that RADIUS does not manage. RECLAIM_REFUSED: a BNG on the API tried to reclaim the address in the last 30 minutes. HOLDER_SILENT: the holder has sent no accounting since the conflict began, so its Stop was probably lost. ENDED: one of the sessions has stopped or expired.'}
         first_ms: {type: integer, description: Unix milliseconds.}
         last_ms: {type: integer, description: Unix milliseconds.}
 
@@ -3977,10 +3977,10 @@ components:
           required: [phase, bngs, awaited_bngs, awaited, summary]
           properties:
             phase: {type: string, description: 'WATCHING (for RADIUS), LEARNING (new sessions wait) or AVOIDING (the lost choices).'}
-            expected_end: {type: string, format: date-time, description: The end of the phase if all BNGs report from now on.}
+            expected_end: {type: string, format: date-time, description: The end of the phase if all BNGs send accounting from now on.}
             bngs: {type: integer, description: The BNGs with sessions in a learning pool.}
             loss_ended_ms: {type: integer, description: When the restore or recovery ended.}
-            awaited_bngs: {type: integer, description: The BNGs that have not reported for long enough.}
+            awaited_bngs: {type: integer, description: The BNGs that have not sent accounting for long enough.}
             awaited:
               type: array
               description: The 100 slowest of those. Empty for a limited credential.
@@ -3990,7 +3990,7 @@ components:
                 properties:
                   name: {type: string, description: 'The BNG, for display.'}
                   silent: {type: boolean, description: 'Its Interim-Updates have not begun, or have stopped.'}
-                  percent: {type: integer, description: The part of the required period for which it has reported.}
+                  percent: {type: integer, description: The part of the required period for which it has sent accounting.}
                   awaits_table: {type: boolean, description: 'The BNG synchronizes, so the pool waits for its table.'}
             summary: {type: string, description: 'The progress in words, which may change.'}
         reuse:

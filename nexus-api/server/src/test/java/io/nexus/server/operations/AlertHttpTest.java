@@ -105,11 +105,11 @@ final class AlertHttpTest {
         account("bob", "edge", "Interim-Update", "10.0.0.1");
         http.cluster.passSeconds(60); // an outage, after which ann has time to report
         for (int report = 0; report < 5; report++) {
-            assertThat(alerts().toString()).doesNotContain("stopped reporting, and");
+            assertThat(alerts().toString()).doesNotContain("stopped receiving accounting, and");
             http.cluster.passSeconds(60);
             account("bob", "edge", "Interim-Update", "10.0.0.1");
         }
-        assertThat(alerts().toString()).contains("1 lease has stopped reporting");
+        assertThat(alerts().toString()).contains("1 lease has stopped receiving accounting");
         assertThat(commands(alerts()))
                 .containsExactly(
                         "nexus bng sync edge --space=default -- LIST_COMMAND",

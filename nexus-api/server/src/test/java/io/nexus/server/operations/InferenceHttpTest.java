@@ -84,7 +84,7 @@ final class InferenceHttpTest {
                 .containsExactly("BNG edge sent Accounting-On or Accounting-Off, which ended 2 leases in pool homes.");
 
         report("ann", INTERIM, ANN, "east");
-        assertThat(alerts()).contains("BNG_INFERENCE_DISPROVED", "BNG edge reported a session");
+        assertThat(alerts()).contains("BNG_INFERENCE_DISPROVED", "BNG edge sent accounting for a session");
         assertThat(metrics())
                 .contains("{event=\"disproved\",cause=\"RESTART\"} 1")
                 .containsPattern("nexus_bng_inference_disproved.bng=.edge.* 1");
@@ -120,7 +120,7 @@ final class InferenceHttpTest {
             assertThat(alerts()).doesNotContain("BNG_");
             http.cluster.passSeconds(60);
         }
-        assertThat(alerts()).contains("BNG_PATH_SILENT", "BNG edge no longer reports through server east");
+        assertThat(alerts()).contains("BNG_PATH_SILENT", "BNG edge no longer sends accounting through server east");
         assertThat(metrics()).containsPattern("nexus_bng_silent_paths.bng=.edge.* 1");
         assertThat(get("/api/v1/bngs").findValuesAsText("silent")).containsExactly("true", "false");
         assertThat(obstacles().findValuesAsText("reason")).containsExactly("PATH_SILENT");

@@ -54,7 +54,7 @@ final class RequestStatistics {
             recovery = recovery.plus(isFailed, now - sentMillis);
         }
         if (failure != null) {
-            failures.merge((isReport ? "report " : "login ") + failure, 1L, Long::sum);
+            failures.merge((isReport ? "accounting packet " : "login ") + failure, 1L, Long::sum);
         }
     }
 

@@ -234,7 +234,7 @@ public final class SoakRun {
         results.forEach(out::println);
         out.printf(
                 Locale.ROOT,
-                "Slowest of %,d reports in the minute after /ready was 200: %.2f s%n",
+                "Slowest of %,d accounting packets in the minute after /ready was 200: %.2f s%n",
                 recovery.requests(),
                 recovery.slowestMillis() / 1e3);
         out.printf(

@@ -67,7 +67,7 @@ public final class BngCommand {
             if (response.getExpirySuspended()
                     && !response.getBngsList().stream().allMatch(BngMapper::isOnApi)) {
                 server.print(
-                        "warning: a node is down or drops reports, so silence ends no session until a lease time after its recovery or removal.");
+                        "warning: a node is down or drops accounting packets, so silence ends no session until a lease time after its recovery or removal.");
             }
             if (response.getTotal() > response.getBngsCount()) {
                 server.print("These are the first " + response.getBngsCount() + " of " + response.getTotal()
@@ -84,8 +84,8 @@ public final class BngCommand {
                 "List the BNGs, silent ones first.",
                 "A BNG is listed while it has a session or login, or synchronizes. Each kind of BNG has its own table."
                         + " LEASES counts all pools, so a dual-stack session counts more than once.",
-                "RADIUS: SESSIONS is an estimate. INTERVAL is the observed time between the reports of a session."
-                        + " CONFLICTS includes resolved ones. UNMEASURED counts the sessions that have not reported on"
+                "RADIUS: SESSIONS is an estimate. INTERVAL is the observed time between the accounting packets of a session."
+                        + " CONFLICTS includes resolved ones. UNMEASURED counts the sessions that have not sent accounting on"
                         + " time yet.",
                 "BNGs that synchronize: KEPT counts the addresses that the BNG keeps from others without a lease. Each"
                         + " session in the last complete table was AGREED, ADDED because Nexus lacked it, IN CONFLICT, or"

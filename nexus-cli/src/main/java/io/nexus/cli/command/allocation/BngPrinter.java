@@ -70,7 +70,7 @@ record BngPrinter(ServerOptions server) {
                 "ADDRESS",
                 "SOURCE",
                 "STATE",
-                "LAST REPORT",
+                "LAST PACKET",
                 "INTERVAL",
                 "SESSIONS",
                 "LEASES",
@@ -190,7 +190,7 @@ record BngPrinter(ServerOptions server) {
                         "every " + interval(bng.getRequestedIntervalSeconds()) + " (half the lease time)");
             }
         } else {
-            table.row("last report", time(bng.getLastReportMs()))
+            table.row("last packet", time(bng.getLastReportMs()))
                     .row(
                             "expected interval",
                             interval(bng.getRequestedIntervalSeconds()) + " (a third of the lease time)")
@@ -236,7 +236,7 @@ record BngPrinter(ServerOptions server) {
     }
 
     private static Table paths(BngStatus bng) {
-        Table table = new Table("PATH", "STATE", "SESSIONS", "LAST REPORT");
+        Table table = new Table("PATH", "STATE", "SESSIONS", "LAST PACKET");
         for (BngPath path : bng.getPathsList()) {
             table.row(
                     path.getName(),
@@ -248,7 +248,7 @@ record BngPrinter(ServerOptions server) {
     }
 
     private static Table radiusPools(BngStatus bng) {
-        Table table = new Table("POOL", "LEASES", "CONFLICTS", "LAST REPORT", "EXPECTED", "OBSERVED");
+        Table table = new Table("POOL", "LEASES", "CONFLICTS", "LAST PACKET", "EXPECTED", "OBSERVED");
         for (BngPool pool : bng.getPoolsList()) {
             table.row(
                     pool.getPoolId(),
@@ -281,12 +281,12 @@ record BngPrinter(ServerOptions server) {
         BngSync sync = bng.getSync();
         for (BngPath path : bng.getPathsList()) {
             if (path.getSilent() && bng.getState().equals("REPORTING")) {
-                warnings.add(described + " no longer reports through " + path.getName()
+                warnings.add(described + " no longer sends accounting through " + path.getName()
                         + ", so the sessions of that path keep their leases.");
             }
         }
         if (bng.getIntervalTooLong()) {
-            warnings.add(described + " reports every " + interval(bng.getObservedIntervalSeconds())
+            warnings.add(described + " sends accounting every " + interval(bng.getObservedIntervalSeconds())
                     + " instead of every " + interval(bng.getRequestedIntervalSeconds())
                     + ", so its leases expire late. Shorten its interim interval, or raise the pool's --ttl.");
         }

@@ -88,7 +88,7 @@ public final class RadiusCommand {
         private void printTraffic(RadiusReport report) {
             section(
                     "Accounting:",
-                    new Table("BNG", "SOURCE", "REPORTS", "INTERIM", "FIRST SEEN IN INTERIM", "UNRECORDED"),
+                    new Table("BNG", "SOURCE", "PACKETS", "INTERIM", "FIRST SEEN IN INTERIM", "UNRECORDED"),
                     report.getBngsList(),
                     bng -> List.of(
                             orDash(bng.getBng()),
@@ -118,7 +118,7 @@ public final class RadiusCommand {
         private void printMissingAttributes(RadiusReport report) {
             section(
                     "Packets without a recommended attribute (see docs/guides/bng-settings.md#recommended-attributes):",
-                    new Table("BNG", "LACKS", "LOGINS", "REPORTS"),
+                    new Table("BNG", "LACKS", "LOGINS", "PACKETS"),
                     report.getMissingAttributesList(),
                     entry -> List.of(
                             orDash(entry.getBng()),
@@ -160,7 +160,7 @@ public final class RadiusCommand {
 
         private void printConflicts(RadiusReport report) {
             section(
-                    "Addresses that two sessions reported:",
+                    "Addresses for which two sessions sent accounting:",
                     new Table("ADDRESS", "POOL", "STATE", "HOLDER", "REPORTER", "SINCE"),
                     report.getConflictsList(),
                     conflict -> List.of(
@@ -220,7 +220,7 @@ public final class RadiusCommand {
             if (report.getNoOldAllocator()) {
                 server.print(report.getObstaclesCount() == 0 ? "No findings." : "Findings:");
             } else if (report.getSafeToCutOver()) {
-                server.print("Safe to cut over: Nexus knew every session that reported in the last "
+                server.print("Safe to cut over: Nexus knew every session that sent accounting in the last "
                         + report.getSinceSeconds() + " s. Check that every BNG is listed above, and follow its step.");
             } else {
                 boolean hasNoTrial = report.getStepsCount() > 0

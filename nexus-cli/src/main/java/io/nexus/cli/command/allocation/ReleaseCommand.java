@@ -242,10 +242,10 @@ public final class ReleaseCommand implements Callable<Integer> {
             return " It has no lease to renew, so it never counts as silent.";
         }
         long lastSeconds = bng.getLastReportMs() / 1_000;
-        String rule = " It counts as silent after at least " + waitSeconds + " s without a report";
+        String rule = " It counts as silent after at least " + waitSeconds + " s without an accounting packet";
         return lastSeconds == 0
-                ? " It has not reported yet." + rule + "."
-                : " It last reported at " + Texts.time(lastSeconds) + "." + rule + ", so not before "
+                ? " It has sent no accounting yet." + rule + "."
+                : " It last sent accounting at " + Texts.time(lastSeconds) + "." + rule + ", so not before "
                         + Texts.time(lastSeconds + waitSeconds) + ".";
     }
 
@@ -274,7 +274,7 @@ public final class ReleaseCommand implements Callable<Integer> {
                 + ".");
         if (response.getReleased() + kept > 0) {
             server.print("warning: a session that is still up keeps using its address. Nexus withholds the"
-                    + " address until that session would have reported, unless the BNG is silent.");
+                    + " address until that session would have sent accounting, unless the BNG is silent.");
         }
         return 0;
     }

@@ -160,7 +160,7 @@ public final class WhoHadCommand implements Callable<Integer> {
         response.getTenuresList().stream()
                 .filter(Tenure::getReported)
                 .forEach(entry -> notes.add("The entry from " + time(entry.getFromMs())
-                        + " rests on the BNG's report alone: its session had no lease."));
+                        + " rests on the BNG's accounting alone: its session had no lease."));
         notes.add(Texts.freshness(server.names().of(response.getAnsweredBy()), response.getAsOfList()));
         if (response.getTruncated()) {
             notes.add("The result is truncated. Query a shorter period.");

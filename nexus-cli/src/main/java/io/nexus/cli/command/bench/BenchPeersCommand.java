@@ -84,7 +84,7 @@ public final class BenchPeersCommand implements Callable<Integer> {
             names = "--addresses",
             paramLabel = "N",
             description =
-                    "Number of addresses to allocate from, and of sessions that report. Default: ${DEFAULT-VALUE}")
+                    "Number of addresses to allocate from, and of sessions that send accounting. Default: ${DEFAULT-VALUE}")
     int addresses = 1_500_000;
 
     @Option(names = "--base-port", paramLabel = "PORT", description = "First of 40 local ports to use. Default: 9700")

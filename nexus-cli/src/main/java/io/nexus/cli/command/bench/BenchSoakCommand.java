@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
         name = "soak",
         description = {
             "Keep many RADIUS sessions up through faults.",
-            "Starts local nodes that are sized for 2 GB each, and fills them with sessions. While the sessions report,"
+            "Starts local nodes that are sized for 2 GB each, and fills them with sessions. While the sessions send accounting,"
                     + " one BNG restarts and one node is killed. Needs FreeRADIUS."
         },
         footerHeading = "%nExamples:%n",

@@ -35,8 +35,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "sync",
         description = {
-            "Reconcile Nexus with a RADIUS BNG's session listing.",
-            "The listing may be any text with the sessions' addresses. Without --apply, nothing changes. The exit code is 8 if differences remain. See docs/operations/bng-sync.md."
+            "Reconcile Nexus with a RADIUS BNG's session table.",
+            "The table may be any text with the sessions' addresses. Without --apply, nothing changes. The exit code is 8 if differences remain. See docs/operations/bng-sync.md."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -57,7 +57,7 @@ public final class BngSyncCommand implements Callable<Integer> {
     @Option(
             names = "--complete",
             description =
-                    "The listing has all of the BNG's sessions. With --apply, end the missing ones, and stop learning pools from waiting for this BNG.")
+                    "The session table has all of the BNG's sessions. With --apply, end the missing ones, and stop learning pools from waiting for this BNG.")
     boolean isComplete;
 
     @Option(
@@ -65,13 +65,13 @@ public final class BngSyncCommand implements Callable<Integer> {
             paramLabel = DurationConverter.LABEL,
             converter = DurationConverter.Seconds.class,
             description =
-                    "Opt the BNG in: you run this command this often, such as 5m, and its pools give an address to another subscriber only after two listings have lacked it. Needs --apply --complete.")
+                    "Opt the BNG in: you run this command this often, such as 5m, and its pools give an address to another subscriber only after two session tables have lacked it. Needs --apply --complete.")
     @Nullable
     Long periodSeconds;
 
     @Option(
             names = "--force",
-            description = "Accept a listing that looks cut short, or a BNG that Nexus does not know as a RADIUS BNG.")
+            description = "Accept a session table that looks cut short, or a BNG that Nexus does not know as a RADIUS BNG.")
     boolean isForced;
 
     @Option(
@@ -84,7 +84,7 @@ public final class BngSyncCommand implements Callable<Integer> {
     @Option(
             names = "--space",
             paramLabel = "SPACE",
-            description = "Address space of the listing. With several spaces, this or --pool is required.")
+            description = "Address space of the session table. With several spaces, this or --pool is required.")
     String space = "";
 
     @Override
@@ -112,16 +112,16 @@ public final class BngSyncCommand implements Callable<Integer> {
         print(result, stillLearning);
         if (isComplete) {
             for (String id : result.omittedPools()) {
-                server.warn("The listing has no address of pool " + id
-                        + ", so the BNG's sessions there stay. If the listing covers that pool, name it with --pool.");
+                server.warn("The session table has no address of pool " + id
+                        + ", so the BNG's sessions there stay. If the table covers that pool, name it with --pool.");
             }
         }
         if (result.isRefused()) {
             throw new CommandException(
                     ExitCode.REFUSED,
-                    "The listing looks cut short, so no session was ended. Check the BNG's pager, terminal width and filters."
-                            + " After a restart of the BNG, repeat the command when two report intervals have passed."
-                            + " If you have checked that the listing is complete, add --force.");
+                    "The session table looks cut short, so no session was ended. Check the BNG's pager, terminal width and filters."
+                            + " After a restart of the BNG, repeat the command when two interim intervals have passed."
+                            + " If you have checked that the table is complete, add --force.");
         }
         return (result.hasOpenDifferences() ? ExitCode.VIOLATED : ExitCode.OK).code();
     }
@@ -139,7 +139,7 @@ public final class BngSyncCommand implements Callable<Integer> {
         }
         if (!applies || !isComplete) {
             throw new CommandException(
-                    ExitCode.USAGE, "--every needs --apply and --complete, because only complete listings count.");
+                    ExitCode.USAGE, "--every needs --apply and --complete, because only complete session tables count.");
         }
         if (periodSeconds < ListingStep.PERIOD_SECONDS_MIN || periodSeconds > ListingStep.PERIOD_SECONDS_MAX) {
             throw new CommandException(ExitCode.USAGE, "--every must be between 10s and 1d.");

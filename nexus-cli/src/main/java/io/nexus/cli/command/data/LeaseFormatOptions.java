@@ -39,7 +39,7 @@ final class LeaseFormatOptions {
             names = "--nas",
             paramLabel = "BNG=ADDRESS",
             description =
-                    "radippool: the NAS-IP-Address of a BNG that has not reported one; * stands for all others. Repeatable.")
+                    "radippool: the NAS-IP-Address of a BNG that has not sent one; * stands for all others. Repeatable.")
     Map<String, String> nasAddresses = new LinkedHashMap<>();
 
     @Option(

@@ -41,7 +41,7 @@ final class ListingSource {
     @Option(
             names = "--file",
             paramLabel = "FILE",
-            description = "Read the listing from a file, or with - from standard input. Needs --as-of.")
+            description = "Read the session table from a file, or with - from standard input. Needs --as-of.")
     @Nullable
     String file;
 
@@ -50,7 +50,7 @@ final class ListingSource {
             paramLabel = DurationConverter.LABEL,
             converter = DurationConverter.Seconds.class,
             description =
-                    "How long ago the BNG began the listing, such as 10m; less than a day. Too much is safe, and too little is not.")
+                    "How long ago the BNG began to print the session table, such as 10m; less than a day. Too much is safe, and too little is not.")
     @Nullable
     Long ageSeconds;
 
@@ -77,7 +77,7 @@ final class ListingSource {
             throw usage("--ends-with needs a command, because it replaces the command's exit code.");
         }
         if (file != null && ageSeconds == null) {
-            throw usage("--file needs --as-of, because the listing says nothing about later sessions.");
+            throw usage("--file needs --as-of, because the session table says nothing about later sessions.");
         }
         long age = ageSeconds == null ? 0 : ageSeconds;
         if (file != null && !file.equals("-")) {
@@ -92,7 +92,7 @@ final class ListingSource {
                             + 1);
         }
         if (age >= TimeUnit.DAYS.toSeconds(1)) {
-            throw usage("The listing must be less than a day old. List the sessions again.");
+            throw usage("The session table must be less than a day old. List the sessions again.");
         }
         int initial = (int) age;
         long startNanos = System.nanoTime();

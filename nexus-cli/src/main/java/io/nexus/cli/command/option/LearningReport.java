@@ -27,7 +27,7 @@ public final class LearningReport {
             print(server, allPools(server).stream().filter(Pool::hasLearning).toList());
         } catch (NexusClientException | CommandException e) {
             server.print(
-                    "Pools may refuse new sessions until their BNGs have reported. Run `nexus alerts` to see which.");
+                    "Pools may refuse new sessions until their BNGs have sent accounting. Run `nexus alerts` to see which.");
         }
     }
 

@@ -32,7 +32,7 @@ final class PoolRepairCommands {
             description = {
                 "Make a pool learn which addresses are in use.",
                 "Use this for a pool that was lost and created again; restore and recovery need no such step."
-                        + " If RADIUS uses the pool, new sessions wait until its BNGs have reported."
+                        + " If RADIUS uses the pool, new sessions wait until its BNGs have sent accounting."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  nexus pool learn homes", "  nexus pool learn homes --wait 1h"})
@@ -68,7 +68,7 @@ final class PoolRepairCommands {
             })
     static final class Resume implements Callable<Integer> {
         static final String RISK = "A pool that resumes early may give a new session the address of a running session"
-                + " that has not reported yet.";
+                + " that has sent no accounting yet.";
 
         @Mixin
         ServerOptions server = new ServerOptions();

@@ -100,7 +100,7 @@ final class PoolShareCommand implements Callable<Integer> {
             paramLabel = DurationConverter.LABEL,
             converter = DurationConverter.Seconds.class,
             description =
-                    "How long --take waits for reports of the old allocator's last logins. Default: one interim interval and 30 seconds.")
+                    "How long --take waits for accounting packets of the old allocator's last logins. Default: one interim interval and 30 seconds.")
     @Nullable
     Long waitSeconds;
 
@@ -204,7 +204,7 @@ final class PoolShareCommand implements Callable<Integer> {
                 .max()
                 .orElse(0);
         long seconds = waitSeconds != null ? waitSeconds : interval + LOGIN_SECONDS;
-        note("Waiting " + seconds + " s for reports of the old allocator's last logins.");
+        note("Waiting " + seconds + " s for accounting packets of the old allocator's last logins.");
         TimeUnit.SECONDS.sleep(seconds);
         reportingBngs(client);
         if (!read(client).getSpec().equals(pool.getSpec())) {

@@ -287,7 +287,7 @@ public final class RadippoolFormat implements LeaseFormat {
         if (guessedMacs > 0) {
             notes.add(Plurals.count(guessedMacs, "MAC address", "MAC addresses")
                     + " of unknown notation: written as aa:bb:cc:dd:ee:ff. If the BNG sends another, give --mac-format,"
-                    + " or no report matches these rows.");
+                    + " or no accounting packet matches these rows.");
         }
         if (unmatched > 0) {
             notes.add(Plurals.count(unmatched, "allocation") + " without a NAS address (--nas) or a pool key: sqlippool"

@@ -27,7 +27,7 @@ public record BngSyncResult(
         IgnoredAddresses ignored) {
     /** Returns why a refused listing has ended no session. */
     public String refusal() {
-        return "The listing looks cut short, so no session was ended. " + String.join(" ", doubts);
+        return "The session table looks cut short, so no session was ended. " + String.join(" ", doubts);
     }
 
     /** Returns whether differences remain that the run has not repaired. */

@@ -197,7 +197,7 @@ final class ListingComparison {
                 }
             }
             if (count > POSSIBLE_MAX) {
-                doubtsOfText.add("Line " + (fragment.line() + 1) + " of the listing shows too little of its address: "
+                doubtsOfText.add("Line " + (fragment.line() + 1) + " of the session table shows too little of its address: "
                         + TerminalText.quote(fragment.text()) + ". Widen the BNG's terminal, or select fewer columns.");
                 return;
             }
@@ -354,26 +354,26 @@ final class ListingComparison {
         if (isEmpty
                 && (!isEmptyTable()
                         || rows().stream().map(ListingRow::finding).anyMatch(ListingComparison::isReporting))) {
-            doubts.add("The listing has no address of the pools.");
+            doubts.add("The session table has no address of the pools.");
         }
         // After a restore or a crash, silent leases could have an opted-in BNG's tables refused for good. Its second
         // table makes up for a cut.
         boolean trustsLeases = periodSeconds == 0;
         doubts.addAll(doubtsOfText);
         if (since > 0) {
-            doubts.add("The listing lacks " + Plurals.count(since, "session") + " that reported afterwards.");
+            doubts.add("The session table lacks " + Plurals.count(since, "session") + " that sent accounting afterwards.");
         }
         if (onTime > tolerated(shown)) {
-            doubts.add("The listing lacks " + Plurals.count(onTime, "session") + " that reported on time.");
+            doubts.add("The session table lacks " + Plurals.count(onTime, "session") + " that sent accounting on time.");
         } else if (!unknownTitle.isEmpty() && onTime > shown * MISSING_PERCENT_MAX / 100) {
-            doubts.add("The listing lacks " + Plurals.count(onTime, "session")
-                    + " that reported on time, and begins with what may be an error message: " + unknownTitle + ".");
+            doubts.add("The session table lacks " + Plurals.count(onTime, "session")
+                    + " that sent accounting on time, and begins with what may be an error message: " + unknownTitle + ".");
         } else if (namesakeLeases != 0 && onTime > 0 && unlistedCount() >= namesakeLeases) {
             doubts.add(
-                    "The BNG's packets come from several source addresses, and the listing may lack all sessions of one."
+                    "The BNG's packets come from several source addresses, and the session table may lack all sessions of one."
                             + " If these are different routers, name each by its source address in `nexus bng list`.");
         } else if (trustsLeases && missing.size() > Math.max(MISSING_TOLERATED, shown) && !isAccountingIntact()) {
-            doubts.add("The listing lacks more of the BNG's addresses than it shows.");
+            doubts.add("The session table lacks more of the BNG's addresses than it shows.");
         }
         rows.forEach((pool, ofPool) -> {
             long shortfall = shortfall(ofPool);
@@ -381,7 +381,7 @@ final class ListingComparison {
                     && learningPools.contains(pool.pool.id())
                     && shortfall
                             > tolerated(listed.getOrDefault(pool, List.of()).size())) {
-                doubts.add("The listing is " + Plurals.count(shortfall, "session") + " short of what the learning pool "
+                doubts.add("The session table is " + Plurals.count(shortfall, "session") + " short of what the learning pool "
                         + pool.pool.id() + " has for this BNG.");
             }
         });

@@ -54,7 +54,7 @@ record ListingText(List<String> lines, int lastPage) {
     private static String decode(InputStream in) throws IOException {
         byte[] bytes = SourceFile.decompressed(in).readNBytes(SessionListing.BYTES_MAX + 1);
         if (bytes.length > SessionListing.BYTES_MAX) {
-            throw new InvalidFileException("The listing exceeds 32 MiB. Select fewer columns.");
+            throw new InvalidFileException("The session table exceeds 32 MiB. Select fewer columns.");
         }
         return TextInput.decode(bytes, UNDECODABLE);
     }

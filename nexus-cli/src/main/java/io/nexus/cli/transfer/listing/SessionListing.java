@@ -134,22 +134,22 @@ public final class SessionListing {
         boolean endsWithItsTotal = total == sessions && outline.totalLine() >= text.lastPage();
         List<String> printed = lines.stream().filter(line -> !line.isBlank()).toList();
         if (text.lastPage() > lastRow && !endsWithItsTotal) {
-            doubts.add("The listing ends at the prompt of a pager.");
+            doubts.add("The session table ends at the prompt of a pager.");
         } else if (JSON_ARRAY
                         .matcher(String.join("", printed.subList(0, Math.min(2, printed.size()))))
                         .lookingAt()
                 && !printed.get(printed.size() - 1).stripTrailing().endsWith("]")) {
-            doubts.add("The listing ends in the middle of a JSON array.");
+            doubts.add("The session table ends in the middle of a JSON array.");
         } else if (isUnfinished(lines.get(lines.size() - 1).strip())) {
             doubts.add(
-                    "The listing ends in the middle of a line. If that line is complete, add a line break after it.");
+                    "The session table ends in the middle of a line. If that line is complete, add a line break after it.");
         }
         if (total - sessions > total * UNADDRESSED_PERCENT_MAX / 100) {
-            doubts.add("The listing states a total of " + total + ", but shows only " + sessions + ".");
+            doubts.add("The session table states a total of " + total + ", but shows only " + sessions + ".");
         }
         outline.firstError()
                 .ifPresent(index -> doubts.add(
-                        "Line " + (index + 1) + " of the listing is no part of a table, so it may be an error message: "
+                        "Line " + (index + 1) + " of the text is no part of a session table, so it may be an error message: "
                                 + TerminalText.quote(lines.get(index).strip()) + "."));
         return doubts;
     }

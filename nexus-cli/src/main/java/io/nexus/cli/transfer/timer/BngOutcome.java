@@ -28,11 +28,11 @@ public record BngOutcome(ExitCode code, String line, String failure) {
         }
         String details = result.summary() + "."
                 + (result.rows().isEmpty()
-                        ? " Neither the listing nor Nexus has a session of this BNG. If it is not idle, check its name and command."
+                        ? " Neither the session table nor Nexus has a session of this BNG. If it is not idle, check its name and command."
                         : "")
                 + (result.omittedPools().isEmpty()
                         ? ""
-                        : " The listing has no address of " + String.join(", ", result.omittedPools())
+                        : " The session table has no address of " + String.join(", ", result.omittedPools())
                                 + ". If it covers these pools, name them in the file.")
                 + describe(result.ignored(), ofOtherEntries);
         return result.hasOpenDifferences()
@@ -47,11 +47,11 @@ public record BngOutcome(ExitCode code, String line, String failure) {
         List<Prefix> near = ignored.nearPools();
         return (uncovered.isEmpty()
                         ? ""
-                        : " The listing has addresses of " + String.join(", ", uncovered)
+                        : " The session table has addresses of " + String.join(", ", uncovered)
                                 + ", which no entry of this BNG covers. Add these pools, or their pool group, to the file.")
                 + (near.isEmpty()
                         ? ""
-                        : " The listing has " + near.get(0).address()
+                        : " The session table has " + near.get(0).address()
                                 + (near.size() > 1 ? " and " + (near.size() - 1) + " more" : "")
                                 + " next to a pool or in its exclusions. Keep such addresses excluded when you change the pool.");
     }
@@ -61,7 +61,7 @@ public record BngOutcome(ExitCode code, String line, String failure) {
                 bng,
                 ExitCode.UNAVAILABLE,
                 "The run reached its time limit of " + DurationText.describe(limit.toSeconds())
-                        + " before the listing was read and applied.");
+                        + " before the session table was read and applied.");
     }
 
     static BngOutcome failed(Bng bng, Throwable failure) {

@@ -71,7 +71,7 @@ public final class TimerConfigFile {
                         entry,
                         path + ".name",
                         "an earlier entry has this name; give the entries different pools or spaces, because each"
-                                + " listing would otherwise end the sessions of the other");
+                                + " session table would otherwise end the sessions of the other");
             }
             bngs.add(bng);
         }

@@ -137,7 +137,7 @@ public final class TimerRun {
             throw new CommandException(
                     ExitCode.USAGE,
                     "Another entry of this BNG also covers " + String.join(", ", shared)
-                            + ". Give the entries different pools, because each listing would otherwise end the sessions of the other.");
+                            + ". Give the entries different pools, because each session table would otherwise end the sessions of the other.");
         }
         return others;
     }

@@ -35,7 +35,7 @@ final class FailoverClientTest {
             assertThat(client.send(0, REPORT).join()).isEmpty();
             assertRetransmitted(third);
         }
-        assertThat(statistics.failures()).isEqualTo(Map.of("report unanswered", 2L));
+        assertThat(statistics.failures()).isEqualTo(Map.of("accounting packet unanswered", 2L));
     }
 
     private static DatagramSocket silentNode() throws IOException {

@@ -23,7 +23,7 @@ final class ReleaseIfSilentTest {
     @Test
     void shortestExpectedInterval_setsTheWait() {
         assertThat(ReleaseCommand.describeWait(bng.setLastReportMs(1_000_000).build()))
-                .contains("last reported at " + Texts.time(1_000), "120 s", "not before " + Texts.time(1_120));
+                .contains("last sent accounting at " + Texts.time(1_000), "120 s", "not before " + Texts.time(1_120));
     }
 
     @Test
@@ -55,7 +55,7 @@ final class ReleaseIfSilentTest {
     @Test
     void bngWithoutAReport_getsNoDate() {
         assertThat(ReleaseCommand.describeWait(bng.build()))
-                .contains("not reported yet", "120 s")
+                .contains("sent no accounting yet", "120 s")
                 .doesNotContain("not before");
     }
 }

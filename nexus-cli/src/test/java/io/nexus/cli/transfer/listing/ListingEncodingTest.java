@@ -78,7 +78,7 @@ class ListingEncodingTest {
         assertThat(read(text.getBytes(Charset.forName("windows-1251"))).doubts(0))
                 .singleElement()
                 .asString()
-                .startsWith("Line 3 of the listing is no part of a table");
+                .startsWith("Line 3 of the text is no part of a session table");
     }
 
     @Test

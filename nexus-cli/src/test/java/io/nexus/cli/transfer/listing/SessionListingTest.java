@@ -72,14 +72,14 @@ class SessionListingTest {
                 text.replace("100.64", "\033[1;31m100.64\033[m\033[K")));
         assertThat(read(text.substring(0, text.indexOf("100.64.0.23") + 10)).doubts(0))
                 .containsExactly(
-                        "The listing ends in the middle of a line. If that line is complete, add a line break after it.");
+                        "The session table ends in the middle of a line. If that line is complete, add a line break after it.");
         int pageEnd = text.lastIndexOf('\n', text.indexOf("100.64.0.23")) + 1;
         for (String pager : PAGERS) {
             String firstPage = text.substring(0, pageEnd) + pager;
             forms.add(firstPage + text.substring(pageEnd));
             assertThat(read(firstPage + "\n{master}\nbng-1# ").doubts(0))
                     .as(pager)
-                    .containsExactly("The listing ends at the prompt of a pager.");
+                    .containsExactly("The session table ends at the prompt of a pager.");
         }
 
         assertThat(units(read(text))).containsEntry("100.64.0.2", name);

@@ -40,7 +40,7 @@ final class UnaddressedSessionsTest {
     @Test
     void sameTable_isRefusedIfTheSessionsReportTheirAddresses() throws IOException {
         assertThat(compare(ADDRESSED, pool("10.0.0.", 2, 6, 6)).doubts(Set.of(), 0))
-                .containsExactly("The listing lacks 4 sessions that reported on time.");
+                .containsExactly("The session table lacks 4 sessions that sent accounting on time.");
     }
 
     @Test

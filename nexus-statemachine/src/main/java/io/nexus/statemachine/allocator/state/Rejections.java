@@ -339,7 +339,7 @@ public final class Rejections {
         return Rejected.because(
                 Reason.SEGMENT_RECOVERING,
                 "The new addresses of pool %s " + LearningCommand.UNVOUCHED_REFUSAL
-                        + ", so they wait until the BNGs have reported. `nexus pool show %s` tells how to end the wait.",
+                        + ", so they wait until the BNGs have sent accounting. `nexus pool show %s` tells how to end the wait.",
                 id,
                 id);
     }
@@ -354,7 +354,7 @@ public final class Rejections {
                                 : ", so a request without a gateway id must name its address.")
                         + " Repeat the lost allocations, and"
                         + (pool.lostWrites().isLearning()
-                                ? " wait until `nexus pool show` says that the BNGs have reported. Then"
+                                ? " wait until `nexus pool show` says that the BNGs have sent accounting. Then"
                                 : "")
                         + " run `nexus pool resume %s --accept-risk`.",
                 id,

@@ -80,7 +80,7 @@ record ListingHandler(SyncHandler.Context context, LearningHandler learning, Poo
         if (step.action().needsCompleteListing() && !pool.lostWrites().followsRepair(begunMillis())) {
             return Rejections.invalid(
                     "token",
-                    "the listing is older than the pool's restore or recovery, so it ends nothing. List the sessions again.");
+                    "the session table is older than the pool's restore or recovery, so it ends nothing. List the sessions again.");
         }
         return null;
     }

@@ -73,7 +73,7 @@ public final class DisconnectPlanner {
         AccountingSession entry = session.entry();
         if ((entry.state() != State.OPEN && entry.state() != State.FOREIGN)
                 || entry.id().isEmpty()) {
-            return new Obstacle("No accounting report has given the session's Acct-Session-Id.");
+            return new Obstacle("No accounting packet has given the session's Acct-Session-Id.");
         }
         SentNames sent = entry.timing().names();
         if (sent.sessionId().isEmpty() && !AttributeText.isVerbatim(entry.id())) {
@@ -171,7 +171,7 @@ public final class DisconnectPlanner {
             }
             served = scopeOf(credential.get());
         } else if (credentials.credentials().stream().anyMatch(known -> isTenantOf(known, pool))) {
-            return "A limited credential may report sessions in pool "
+            return "A limited credential may send accounting for sessions in pool "
                     + pool.spec().id() + ", so client " + client.name()
                     + " needs a credential whose scope has that pool.";
         }

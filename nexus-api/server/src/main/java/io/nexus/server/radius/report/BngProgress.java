@@ -30,10 +30,10 @@ record BngProgress(String name, @Nullable BngStatus status, BngLogins logins) {
     enum Step {
         SHADOW(
                 "Once nothing blocks it, give Nexus a share of its pools that the old allocator does not use. Then point the BNG at the nodes."),
-        MOVING("Keep copying the accounting until the older sessions have ended or report to the nodes."),
+        MOVING("Keep copying the accounting until the older sessions have ended or send accounting to the nodes."),
         MOVED("Once every BNG has moved and nothing blocks it, you can retire the old allocator and stop the copy."),
         MOVING_BACK(
-                "Keep the nodes and the BNG's proxy entry until the older sessions have ended or report to the AAA server.");
+                "Keep the nodes and the BNG's proxy entry until the older sessions have ended or send accounting to the AAA server.");
 
         final String next;
 

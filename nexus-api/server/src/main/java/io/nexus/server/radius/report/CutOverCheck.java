@@ -54,25 +54,25 @@ final class CutOverCheck {
         REPLICA_STALE("The responding node could not confirm that its leases are current"),
         NO_ACCOUNTING("No accounting arrived in the period"),
         BNG_NOT_REPORTING("Some BNGs are silent or send no Interim-Updates, so their sessions may be unknown"),
-        PATH_SILENT("Some nodes or RADIUS servers no longer deliver a BNG's reports, so sessions may be unknown"),
+        PATH_SILENT("Some nodes or RADIUS servers no longer deliver a BNG's accounting packets, so sessions may be unknown"),
         BNG_WITHOUT_LEASES(
-                "Some BNGs report sessions but have no lease", " Check that their accounting has the addresses."),
+                "Some BNGs send accounting for sessions but have no lease", " Check that their accounting has the addresses."),
         PERIOD_TOO_SHORT(
-                "Not every session had to report in the period", " Wait, or lengthen it to the interim interval."),
+                "Not every session had to send accounting in the period", " Wait, or lengthen it to the interim interval."),
         UNKNOWN_SESSIONS(
                 "Nexus still meets new sessions in Interim-Updates",
                 " If that persists, Starts are lost or" + " lack the address, or a pool's ttl is too short."),
         UNMEASURED_SESSIONS(
                 "Some sessions have sent no Interim-Update on time, so older ones like them may be unknown",
                 " Give them the BNG's interim interval, or release those that have ended."),
-        UNRECORDED_REPORTS("Some reports were not recorded"),
-        UNCOVERED_ADDRESSES("Some reported addresses are outside every pool"),
+        UNRECORDED_REPORTS("Some accounting packets were not recorded"),
+        UNCOVERED_ADDRESSES("Some addresses in accounting packets are outside every pool"),
         UNLEASED_ADDRESSES(
                 "Some addresses got no lease, because their pool did not exist yet, is smaller than the prefix,"
                         + " or is outside the scope of the sender's credential"),
         CONFLICTS("Two subscribers use one address"),
         DROPS(
-                "Dropped packets may have reported sessions",
+                "Dropped packets may have carried the accounting of sessions",
                 " Follow the advice for each cause, then shorten the period."),
         NO_POOL("Some users would get no address at their next login, because no pool applies", POOL_ADVICE),
         LOGINS_WITHOUT_ADDRESS("Nexus passed logins without an address, because no pool applies", POOL_ADVICE),
@@ -81,7 +81,7 @@ final class CutOverCheck {
         OLD_SHARE_FULL(
                 "The old allocator has no free address in its share of some pools", " See `nexus pool share POOL`."),
         COPY_NEEDED("Some sessions of moved BNGs still depend on the copied accounting", " Keep copying it."),
-        NODES_NEEDED("Some sessions of BNGs that went back still report to the nodes", " Keep their proxy entries.");
+        NODES_NEEDED("Some sessions of BNGs that went back still send accounting to the nodes", " Keep their proxy entries.");
 
         final String message;
         final String advice;

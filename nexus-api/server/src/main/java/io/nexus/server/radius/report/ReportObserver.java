@@ -51,7 +51,7 @@ public final class ReportObserver {
         if (!isStop) {
             counters.unrecorded(
                     bng,
-                    "The BNG reports " + reported + ", but pool " + pool.id() + " allocates /" + pool.unitLength()
+                    "The BNG sends accounting for " + reported + ", but pool " + pool.id() + " allocates /" + pool.unitLength()
                             + ". Exclude the prefix from the pool.");
         }
     }

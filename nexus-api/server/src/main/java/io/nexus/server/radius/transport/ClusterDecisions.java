@@ -293,7 +293,7 @@ public final class ClusterDecisions implements RadiusDecisions {
                     if (!StatusTable.isFinal(problem.reason()) || problem.reason() == Reason.PERMISSION_DENIED) {
                         return CompletableFuture.failedFuture(problem.exception());
                     }
-                    logRefusal("report", request, problem);
+                    logRefusal("accounting packet", request, problem);
                     return CompletableFuture.completedFuture(Optional.of(problem));
                 });
     }

@@ -202,7 +202,7 @@ public final class BngReleaseService {
                 .anyMatch(bng -> bng.evidence().copied() > 0 && bng.evidence().direct() > 0)) {
             throw Problem.field(
                             "gateway_id",
-                            "names a reporting BNG with both copied and direct sessions, and the release would free the"
+                            "names a BNG that sends accounting for both copied and direct sessions, and the release would free the"
                                     + " addresses of both. Release the subscribers whose sessions have ended one by one.")
                     .exception();
         }

@@ -266,7 +266,7 @@ public final class LineLeaseService {
                 .addKeyValue("reporter", conflict.reporter().subscriber())
                 .addKeyValue("reporter_bng", conflict.reporter().bng())
                 .addKeyValue("reporter_session", conflict.reporter().sessionId())
-                .log("Address conflict: BNGs report two sessions on one address");
+                .log("Address conflict: BNGs send accounting for two sessions on one address");
     }
 
     public StaticAddressService statics() {

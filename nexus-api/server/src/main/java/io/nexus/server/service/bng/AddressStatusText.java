@@ -127,7 +127,7 @@ public record AddressStatusText(PoolDirectory directory, Scope scope, Predicate<
         String clause = switch (last.cause()) {
             case NEW_RANGE ->
                 last.bng().isEmpty()
-                        ? "until the pool's BNGs have reported, because their sessions may use its new range"
+                        ? "until the pool's BNGs have sent accounting, because their sessions may use its new range"
                         : "until the BNG's next session table, because its sessions may use the pool's new range";
             case SESSION_TABLES -> "until two session tables show that no session uses " + them;
             case CLAIM -> "until the BNG shows that no session uses " + them;

@@ -82,7 +82,7 @@ public final class BngMonitor implements AutoCloseable {
         State previous = before == null ? State.REPORTING : before.state();
         if (bng.state() != previous) {
             if (previous == State.SILENT || bng.state() == State.REPORTING) {
-                about(bng, LOG.atInfo()).log("BNG reports again");
+                about(bng, LOG.atInfo()).log("BNG sends accounting again");
             }
             if (bng.state() == State.SILENT) {
                 about(bng, LOG.atWarn()).log("BNG is silent, so " + bng.effectOfSilence());
@@ -101,7 +101,7 @@ public final class BngMonitor implements AutoCloseable {
         }
         if (bng.evidence().isRecentlyDisproved()
                 && (before == null || !before.evidence().isRecentlyDisproved())) {
-            about(bng, LOG.atWarn()).log("BNG reported a session that Nexus took for ended");
+            about(bng, LOG.atWarn()).log("BNG sent accounting for a session that Nexus took for ended");
         }
         logTableChange(before, bng);
         if (bng.isIntervalTooLong() && (before == null || !before.isIntervalTooLong())) {
@@ -110,7 +110,7 @@ public final class BngMonitor implements AutoCloseable {
                     .addKeyValue("pool", slowest.pool().spec().id())
                     .addKeyValue("requested_seconds", slowest.requestedMillis() / 1_000)
                     .addKeyValue("observed_seconds", Math.round(slowest.observedMillis() / 1e3))
-                    .log("BNG reports less often than Acct-Interim-Interval requests");
+                    .log("BNG sends accounting less often than Acct-Interim-Interval requests");
         }
     }
 
@@ -193,8 +193,8 @@ public final class BngMonitor implements AutoCloseable {
                                 "send no Interim-Updates"),
                         warning(
                                 BngStatus::isIntervalTooLong,
-                                "reports less often than requested",
-                                "report less often than requested"))
+                                "sends accounting less often than requested",
+                                "send accounting less often than requested"))
                 .flatMap(warning -> warning)
                 .toList();
     }

@@ -62,14 +62,14 @@ public final class TableWaitStatus {
     private static String describe(ReportWait wait, PoolEntry pool, PoolDirectory pools, Scope scope) {
         long untilMillis = Math.max(wait.radiusUntilMillis(), wait.apiUntilMillis());
         List<String> awaited = scope.isUnlimited() ? awaitedRadiusBngs(wait, pool.instance(), pools) : List.of();
-        String text = " until the pool's BNGs have reported, because lost writes may have allocated them. ";
+        String text = " until the pool's BNGs have sent accounting, because lost writes may have allocated them. ";
         if (untilMillis == 0) {
             text += "No BNG has used the pool since. ";
         } else if (untilMillis > pools.nowMillis()) {
-            text += "That takes until about " + Instant.ofEpochSecond(untilMillis / 1_000) + ", if the BNGs report. ";
+            text += "That takes until about " + Instant.ofEpochSecond(untilMillis / 1_000) + ", if the BNGs send accounting. ";
         }
         if (!awaited.isEmpty()) {
-            text += "The pool needs further reports of " + describe(awaited) + ". ";
+            text += "The pool needs further accounting packets from " + describe(awaited) + ". ";
         }
         return text + "If the addresses have never been in use, run `"
                 + resumeCommand(pool.spec().id()) + "`.";

@@ -202,7 +202,7 @@ public final class ClusterObserver {
                 addAboutBng(
                         isSilent ? EventKind.BNG_SILENT : EventKind.BNG_REPORTING,
                         bng,
-                        isSilent ? " is silent, so " + bng.effectOfSilence() + "." : " reports again.");
+                        isSilent ? " is silent, so " + bng.effectOfSilence() + "." : " is no longer silent.");
             }
             if (before != null && bng.sync().hasShrunkSince(before.sync())) {
                 // The BNG may have no pool left. The message has no count, because tenants that share the BNG see it

@@ -26,7 +26,7 @@ public record HistoryWarning(String poolId, Doubt doubt) {
         String cause = switch (doubt.kind()) {
             case LOST_WRITES -> "a restore or recovery may have lost sessions and their ends";
             case MISDATED ->
-                "the cluster was off, a clock was wrong or a report was replayed, so entries may be misdated";
+                "the cluster was off, a clock was wrong or an accounting packet was replayed, so entries may be misdated";
             case SUSPECT -> "no Stop or release proved the end of an earlier session, which may have kept the address";
             case RESTORING -> "a restore has not loaded all entries yet";
         };

@@ -28,7 +28,7 @@ final class LeaseUsageText {
                         reader.allowsSession(session, lease.holder().subscriber())
                                 ? clause(session)
                                 : "CONFLICT: another " + (reader.hasForeignRealm(session) ? "ISP's " : "")
-                                        + "subscriber reports it too");
+                                        + "subscriber claims it too");
             }
         }
         clauses.addAll(claims.leaseClauses(lease.claims().all(), lease.holder()));
@@ -40,13 +40,13 @@ final class LeaseUsageText {
         String where = session.bng().isAnonymous() ? "" : " at " + session.bng().describe();
         return switch (session.state()) {
             case OPEN, STOPPED -> "session" + id + where;
-            case PENDING, PENDING_CREATOR, PENDING_ADOPTER -> "login" + id + where + " has not reported yet";
+            case PENDING, PENDING_CREATOR, PENDING_ADOPTER -> "login" + id + where + " has sent no accounting yet";
             case INHERITED ->
                 session.isMark()
-                        ? "protected by a session listing" + where
-                        : "sessions from before the first report may exist";
+                        ? "protected by a session table" + where
+                        : "sessions from before the first accounting packet may exist";
             case OVERFLOW -> "further sessions are not listed";
-            case FOREIGN -> "CONFLICT: session" + id + " of " + session.related() + where + " reports it too";
+            case FOREIGN -> "CONFLICT: session" + id + " of " + session.related() + where + " claims it too";
         };
     }
 }

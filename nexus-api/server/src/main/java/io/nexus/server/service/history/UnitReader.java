@@ -346,7 +346,7 @@ public final class UnitReader {
                     State.DECLINED,
                     former,
                     "quarantined until " + freeAt + ": " + lastHolder
-                            + " found it in use, another line reported it, or it was reserved soon after its last use");
+                            + " found it in use, another line sent accounting for it, or it was reserved soon after its last use");
         }
         if (former.freeAtMillis() <= nowMillis) {
             return describe(
@@ -390,14 +390,14 @@ public final class UnitReader {
                     former.holder(),
                     former.endedAtMillis(),
                     former.freeAtMillis(),
-                    "in the session listing of " + listedAt
-                            + "; withheld until a report or `nexus bng sync --apply --complete` settles it, at most until "
+                    "in the session table of " + listedAt
+                            + "; withheld until an accounting packet or `nexus bng sync --apply --complete` settles it, at most until "
                             + formatTime(suspicion.listedUntilMillis()),
                     new UnitView.Suspect(suspicion.cause(), listedAt, suspicion.listedUntilMillis()));
         }
         String inference = switch (suspicion.cause()) {
-            case MISSING_REPORTS -> "its reports stopped";
-            case SILENCE_LIMIT -> "no report came for silent_bng_max";
+            case MISSING_REPORTS -> "its accounting packets stopped";
+            case SILENCE_LIMIT -> "no accounting packet came for silent_bng_max";
             case NO_START -> "no Start followed the login";
             case PARTIAL_STOP -> "a Stop came, but another session of the line may still be up";
             case UNPROVEN_STOP, STOP_AFTER_OUTAGE ->
@@ -497,7 +497,7 @@ public final class UnitReader {
             return "";
         }
         if (directory.awaitedTables(pool.instance()).reports() != null) {
-            return "; new in the pool after lost writes, and given out only once the pool's BNGs have reported";
+            return "; new in the pool after lost writes, and given out only once the pool's BNGs have sent accounting";
         }
         List<String> bngs = wait.getBngsList();
         return "; new in the pool, and given out only after the next session table of " + TableWaitStatus.describe(bngs)

@@ -95,12 +95,12 @@ public final class LearningStatus {
         if (pools.awaitedTables(pool.instance()).isProvisioned()) {
             summary = (row.phase() == Phase.LEARNING ? summary + " Even then, the" : "The")
                     + " pool chooses no address for new subscribers, because a client without a BNG, such as billing,"
-                    + " allocates in it, and no BNG reports that client's lost allocations. Repeat them with their"
+                    + " allocates in it, and no BNG knows that client's lost allocations. Repeat them with their"
                     + " addresses, and run " + resume
-                    + (row.phase() == Phase.LEARNING ? " once the BNGs have reported." : ".");
+                    + (row.phase() == Phase.LEARNING ? " once the BNGs have sent accounting." : ".");
         } else if (row.isFull()) {
             summary += " It does not resume by itself, because it can follow only " + LearningRow.FOLLOWED_MAX
-                    + " BNGs. Run " + resume + " once all its BNGs have reported.";
+                    + " BNGs. Run " + resume + " once all its BNGs have sent accounting.";
         } else if (row.phase() != Phase.LEARNING
                 && !pools.awaitedTables(pool.instance()).unconfirmed().isEmpty()) {
             summary += " A request without a BNG must name its address until you run " + resume + ".";
@@ -177,8 +177,8 @@ public final class LearningStatus {
                 .map(LearningStatus::describe)
                 .collect(Collectors.joining(", "));
         return (lacksCalls
-                        ? "New sessions wait until the BNGs have reported or are waived"
-                        : wait + ", if the BNGs report")
+                        ? "New sessions wait until the BNGs have sent accounting or are waived"
+                        : wait + ", if the BNGs send accounting")
                 + ". The pool awaits " + status.getAwaitedBngs() + " of " + status.getBngs()
                 + (names.isEmpty() ? "" : ": " + names) + ".";
     }

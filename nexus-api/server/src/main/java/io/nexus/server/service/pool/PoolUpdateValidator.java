@@ -54,7 +54,7 @@ final class PoolUpdateValidator {
         if (shared != null && (remaining == null || !remaining.contains(shared)) && !change.takesShare()) {
             throw Problem.field(
                             "shared_range",
-                            "The old allocator may still hand out all of %s. Limit it, wait for the reports of its last"
+                            "The old allocator may still hand out all of %s. Limit it, wait for the accounting packets of its last"
                                     + " logins, and set take_share. `nexus pool share --take` does the last two steps.",
                             shared)
                     .exception();

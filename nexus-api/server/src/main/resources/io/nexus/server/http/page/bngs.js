@@ -62,12 +62,12 @@ function bngTable({ bngs, total, expiry_suspended: isSuspended, as_of: asOf }) {
   ];
   return [
     staleness(asOf),
-    isSuspended && hasRadius && el("p", { class: "warn" }, "A node is down or drops reports, so silence ends no session until a lease time after its recovery or removal."),
+    isSuspended && hasRadius && el("p", { class: "warn" }, "A node is down or drops accounting packets, so silence ends no session until a lease time after its recovery or removal."),
     table(bngs, [
       ["BNG", (bng) => nameLink(bng.identities[0])],
       ["State", stateChip],
       ["Kind", kindOf],
-      [hasRadius ? "Last report" : "Last call", lastReport],
+      [hasRadius ? "Last packet" : "Last call", lastReport],
       ["Leases", (bng) => whole(bng.leases), "number"],
       ["Conflicts", (bng) => bng.conflicts > 0 && whole(bng.conflicts), "number"],
       ...(hasRadius ? radiusColumns : []),
@@ -141,5 +141,5 @@ export function stateChip(bng) {
   if (bng.paths.some((path) => path.silent)) {
     return chip("silent path", "warn");
   }
-  return bng.interval_too_long ? chip("reports late", "warn") : chip("reporting", "good");
+  return bng.interval_too_long ? chip("accounting late", "warn") : chip("reporting", "good");
 }

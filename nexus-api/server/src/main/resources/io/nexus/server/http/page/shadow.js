@@ -68,7 +68,7 @@ function reportContent(report) {
     report.blind_spots.length > 0 && part("What shadow mode cannot see", el("ul", {}, report.blind_spots.map((text) => el("li", {}, text)))),
     part("Accounting", firstRows(report.bngs, [
       ["BNG", (row) => row.bng && bngLink(row.bng)],
-      ["Reports", (row) => whole(row.reports), "number"],
+      ["Packets", (row) => whole(row.reports), "number"],
       ["Interim-Updates", (row) => whole(row.interim_updates), "number"],
       ["First seen in an Interim-Update", (row) => whole(row.first_seen_in_interim), "number"],
       ["Not recorded", (row) => whole(row.unrecorded), "number"],
@@ -78,7 +78,7 @@ function reportContent(report) {
       ["BNG", (row) => row.bng && bngLink(row.bng)],
       ["Lacks", (row) => row.attribute],
       ["Logins", (row) => whole(row.logins), "number"],
-      ["Reports", (row) => whole(row.reports), "number"],
+      ["Packets", (row) => whole(row.reports), "number"],
     ], "")),
     part("Address conflicts", conflictTable(report.conflicts)),
     part("Addresses outside every pool", [
@@ -122,7 +122,7 @@ export function conflictTable(conflicts) {
       ["Holder", (row) => party(row.holder)],
       ["Second session", (row) => party(row.reporter)],
       ["Last seen", (row) => time(row.last_ms)],
-    ], "No address conflict was reported."),
+    ], "Accounting showed no address conflict."),
     conflicts.some((row) => row.state === "LASTING") && note(["The ", link({ view: "alerts" }, "alerts"), " have the command that ends each lasting conflict."]),
   ];
 }

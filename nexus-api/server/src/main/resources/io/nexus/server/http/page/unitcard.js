@@ -6,7 +6,7 @@ import { endCommand } from "./states.js";
 import { bngLink, chip, command, facts, findLink, link, operand, poolLink, prose, table, time } from "./ui.js";
 
 /** @type {Record<string, string>} */
-const SESSION_STATES = { CLAIM: "on the API", OPEN: "online", PENDING: "accepted, not reported yet", CONFLICT: "conflict", UNLISTED: "not listed singly" };
+const SESSION_STATES = { CLAIM: "on the API", OPEN: "online", PENDING: "accepted, no accounting yet", CONFLICT: "conflict", UNLISTED: "not listed singly" };
 
 /**
  * A SearchLease of the API.

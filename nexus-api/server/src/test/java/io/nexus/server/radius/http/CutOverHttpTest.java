@@ -140,7 +140,7 @@ final class CutOverHttpTest {
         }
 
         assertThat(alerts())
-                .contains("has stopped reporting 1 session", "which is up", "nexus bng sync " + FIRST)
+                .contains("has stopped sending accounting for 1 session", "which is up", "nexus bng sync " + FIRST)
                 .doesNotContainIgnoringCase("repair");
     }
 

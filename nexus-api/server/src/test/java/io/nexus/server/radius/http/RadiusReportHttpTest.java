@@ -207,7 +207,7 @@ final class RadiusReportHttpTest {
         assertThat(report("1h").get("obstacles").findValuesAsText("message"))
                 .singleElement()
                 .asString()
-                .contains("Not every session had to report", "and 996 more");
+                .contains("Not every session had to send accounting", "and 996 more");
     }
 
     @Test

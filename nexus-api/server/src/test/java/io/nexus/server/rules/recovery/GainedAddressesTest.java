@@ -246,7 +246,7 @@ class GainedAddressesTest extends RadiusHttpTestBase {
         http.cluster.passSeconds(7_200);
 
         assertThat(user("flats").access().text("reason")).isEqualTo(WAITS);
-        assertThat(http.get("/api/v1/alerts").body()).contains("wait for the reports of its BNGs", "pool resume flats");
+        assertThat(http.get("/api/v1/alerts").body()).contains("wait for accounting from its BNGs", "pool resume flats");
         RadiusLine forgotten = user("flats").with(ADDRESS, "10.2.0.2");
         pass(2, 60, forgotten);
         assertThat(fill("flats")).isEmpty();
@@ -300,11 +300,11 @@ class GainedAddressesTest extends RadiusHttpTestBase {
 
         assertThat(allocate("p", "").text("ip")).isEqualTo("10.1.0.4");
         assertThat(fill("p")).containsExactly("10.1.0.5", "10.1.0.6");
-        assertThat(http.get("/api/v1/pools/p").body()).contains("That takes until about", "of BNGs bng-1, bng-2.");
+        assertThat(http.get("/api/v1/pools/p").body()).contains("That takes until about", "from BNGs bng-1, bng-2.");
         pass(3, 50, first);
         pass(1, 10, first, second);
         assertThat(http.get("/api/v1/pools/p").body())
-                .contains("further reports of BNG bng-2.")
+                .contains("further accounting packets from BNG bng-2.")
                 .doesNotContain("That takes until");
         assertThat(user("p").access().text("reason")).isEqualTo(WAITS);
 

@@ -209,7 +209,7 @@ final class BngStatusTest {
                 .extracting(ILoggingEvent::getLevel, ILoggingEvent::getMessage)
                 .containsExactly(
                         tuple(Level.WARN, "BNG is silent, so it keeps its leases"),
-                        tuple(Level.INFO, "BNG reports again"));
+                        tuple(Level.INFO, "BNG sends accounting again"));
     }
 
     @Test

@@ -205,7 +205,7 @@ final class JournalTest {
                 BngEvidence.NONE,
                 SyncStatus.NONE,
                 ApiUse.NONE));
-        assertThat(observe()).containsExactly("BNG edge reports again.");
+        assertThat(observe()).containsExactly("BNG edge is no longer silent.");
     }
 
     @Test
