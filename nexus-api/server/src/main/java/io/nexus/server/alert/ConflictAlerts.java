@@ -30,7 +30,7 @@ final class ConflictAlerts {
         String place = address + " in pool " + report.getPoolId();
         String parties = caller.isUnlimited()
                 ? "The holder is " + party(report.getHolder()) + ", and " + party(report.getReporter())
-                        + " claims the address too. "
+                        + " uses the address too. "
                 : "";
         Alert.Builder alert = AlertKind.ADDRESS_CONFLICT
                 .alert(

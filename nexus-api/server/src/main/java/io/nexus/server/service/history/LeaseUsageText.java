@@ -28,7 +28,7 @@ final class LeaseUsageText {
                         reader.allowsSession(session, lease.holder().subscriber())
                                 ? clause(session)
                                 : "CONFLICT: another " + (reader.hasForeignRealm(session) ? "ISP's " : "")
-                                        + "subscriber claims it too");
+                                        + "subscriber uses it too");
             }
         }
         clauses.addAll(claims.leaseClauses(lease.claims().all(), lease.holder()));
@@ -46,7 +46,7 @@ final class LeaseUsageText {
                         ? "protected by a session table" + where
                         : "sessions from before the first accounting packet may exist";
             case OVERFLOW -> "further sessions are not listed";
-            case FOREIGN -> "CONFLICT: session" + id + " of " + session.related() + where + " claims it too";
+            case FOREIGN -> "CONFLICT: session" + id + " of " + session.related() + where + " uses it too";
         };
     }
 }
