@@ -76,7 +76,8 @@ public sealed interface SegmentListingStep extends SyncCommand {
                     || !new Attachment(label, "").isPossible()
                     || periodMillis <= 0
                     || reason.codePointCount(0, reason.length()) > TableFailureRow.REASON_LENGTH_MAX) {
-                throw new IllegalArgumentException("The BNG, period or reason of a failed session table is out of range");
+                throw new IllegalArgumentException(
+                        "The BNG, period or reason of a failed session table is out of range");
             }
         }
     }

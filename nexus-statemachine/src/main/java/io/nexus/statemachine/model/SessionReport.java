@@ -57,7 +57,8 @@ public record SessionReport(
         TextLimit.require("session id", sessionId, AccountingSession.ID_BYTES_MAX);
         TextLimit.require("parent session id", parentId, AccountingSession.ID_BYTES_MAX);
         if (flags.contains(Flag.HAS_LOGIN_AT_BNG) && (timing == null || timing.featureLevel() < FeatureLevel.LEVEL_3)) {
-            throw new IllegalArgumentException("The flag HAS_LOGIN_AT_BNG needs an accounting packet of feature level 3");
+            throw new IllegalArgumentException(
+                    "The flag HAS_LOGIN_AT_BNG needs an accounting packet of feature level 3");
         }
         if (links < 0 || beganAtMillis < 0 || !attachment.isPossible()) {
             throw new IllegalArgumentException(

@@ -217,7 +217,9 @@ public final class MetricNames {
                     "Addresses freed by inference, by event: inferred, reused or disproved; every voting replica counts each",
                     "event",
                     "cause"),
-            gauge(EXPIRY_SUSPENDED, "1 while silence ends no RADIUS session, because a node is down or drops accounting packets"),
+            gauge(
+                    EXPIRY_SUSPENDED,
+                    "1 while silence ends no RADIUS session, because a node is down or drops accounting packets"),
             gauge(
                     BNG_SILENT_PATHS,
                     "Nodes or RADIUS servers through which an otherwise active BNG no longer sends accounting",

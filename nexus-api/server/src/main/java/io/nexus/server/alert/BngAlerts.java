@@ -32,7 +32,8 @@ final class BngAlerts {
                         .setAdvice("Its leases cannot expire. Enable interim accounting on the BNG.")
                         .build());
             } else if (bng.isIntervalTooLong()) {
-                alerts.add(warning(AlertKind.BNG_SLOW_REPORTS, label, name + " sends accounting less often than requested")
+                alerts.add(warning(
+                                AlertKind.BNG_SLOW_REPORTS, label, name + " sends accounting less often than requested")
                         .setAdvice("Its leases expire late. Shorten its interim interval, or raise the pool's ttl.")
                         .build());
             }
@@ -70,7 +71,10 @@ final class BngAlerts {
                                 + (paths.size() == 1 ? ", which is up." : ", which are up.")
                                 + " The leases stay: either their Stops were lost, or the BNG's route has failed. "
                                 + BngLabels.SYNC_ADVICE)
-                : warning(AlertKind.BNG_PATH_SILENT, label, name + " no longer sends accounting through " + names(unverified))
+                : warning(
+                                AlertKind.BNG_PATH_SILENT,
+                                label,
+                                name + " no longer sends accounting through " + names(unverified))
                         .setAdvice("Nexus keeps the leases of " + count
                                 + ". If the BNG should still use that node or RADIUS server, repair it"
                                 + " or the route to it. " + BngLabels.SYNC_ADVICE);
@@ -81,7 +85,10 @@ final class BngAlerts {
     }
 
     private static Alert disproved(BngStatus bng, String name, String label) {
-        return warning(AlertKind.BNG_INFERENCE_DISPROVED, label, name + " sent accounting for a session that Nexus took for ended")
+        return warning(
+                        AlertKind.BNG_INFERENCE_DISPROVED,
+                        label,
+                        name + " sent accounting for a session that Nexus took for ended")
                 .setAdvice("Nexus restored the lease at "
                         + Instant.ofEpochSecond(bng.evidence().disprovedAtMillis() / 1_000)
                         + ", but a full pool could have reused its address. Look for lost accounting, or an"
@@ -93,7 +100,9 @@ final class BngAlerts {
         Alert.Builder alert = warning(AlertKind.BNG_SILENT, label, name + " is silent");
         String verb = bng.isOnApi() ? "called" : "sent accounting";
         String advice = (bng.reportedAtMillis() == 0
-                        ? (bng.isOnApi() ? "It has no recorded call, as after a restore" : "It has never sent accounting")
+                        ? (bng.isOnApi()
+                                ? "It has no recorded call, as after a restore"
+                                : "It has never sent accounting")
                         : "It last " + verb + " at " + Instant.ofEpochSecond(bng.reportedAtMillis() / 1_000))
                 + effectOfSilence(bng);
         String caution = " Release its leases only if its own session table shows that the sessions have ended:"

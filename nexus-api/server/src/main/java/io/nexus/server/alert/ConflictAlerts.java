@@ -44,7 +44,8 @@ final class ConflictAlerts {
                     .build();
         }
         if (!conflict.isLasting()) {
-            return alert.setAdvice(parties + "The holder has sent no accounting since then, so its Stop may have been lost.")
+            return alert.setAdvice(
+                            parties + "The holder has sent no accounting since then, so its Stop may have been lost.")
                     .build();
         }
         if (!caller.isOwnUser(

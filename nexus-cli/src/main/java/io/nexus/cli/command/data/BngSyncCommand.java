@@ -71,7 +71,8 @@ public final class BngSyncCommand implements Callable<Integer> {
 
     @Option(
             names = "--force",
-            description = "Accept a session table that looks cut short, or a BNG that Nexus does not know as a RADIUS BNG.")
+            description =
+                    "Accept a session table that looks cut short, or a BNG that Nexus does not know as a RADIUS BNG.")
     boolean isForced;
 
     @Option(
@@ -139,7 +140,8 @@ public final class BngSyncCommand implements Callable<Integer> {
         }
         if (!applies || !isComplete) {
             throw new CommandException(
-                    ExitCode.USAGE, "--every needs --apply and --complete, because only complete session tables count.");
+                    ExitCode.USAGE,
+                    "--every needs --apply and --complete, because only complete session tables count.");
         }
         if (periodSeconds < ListingStep.PERIOD_SECONDS_MIN || periodSeconds > ListingStep.PERIOD_SECONDS_MAX) {
             throw new CommandException(ExitCode.USAGE, "--every must be between 10s and 1d.");

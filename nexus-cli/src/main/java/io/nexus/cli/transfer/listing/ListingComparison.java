@@ -197,7 +197,8 @@ final class ListingComparison {
                 }
             }
             if (count > POSSIBLE_MAX) {
-                doubtsOfText.add("Line " + (fragment.line() + 1) + " of the session table shows too little of its address: "
+                doubtsOfText.add("Line " + (fragment.line() + 1)
+                        + " of the session table shows too little of its address: "
                         + TerminalText.quote(fragment.text()) + ". Widen the BNG's terminal, or select fewer columns.");
                 return;
             }
@@ -361,13 +362,16 @@ final class ListingComparison {
         boolean trustsLeases = periodSeconds == 0;
         doubts.addAll(doubtsOfText);
         if (since > 0) {
-            doubts.add("The session table lacks " + Plurals.count(since, "session") + " that sent accounting afterwards.");
+            doubts.add(
+                    "The session table lacks " + Plurals.count(since, "session") + " that sent accounting afterwards.");
         }
         if (onTime > tolerated(shown)) {
-            doubts.add("The session table lacks " + Plurals.count(onTime, "session") + " that sent accounting on time.");
+            doubts.add(
+                    "The session table lacks " + Plurals.count(onTime, "session") + " that sent accounting on time.");
         } else if (!unknownTitle.isEmpty() && onTime > shown * MISSING_PERCENT_MAX / 100) {
             doubts.add("The session table lacks " + Plurals.count(onTime, "session")
-                    + " that sent accounting on time, and begins with what may be an error message: " + unknownTitle + ".");
+                    + " that sent accounting on time, and begins with what may be an error message: " + unknownTitle
+                    + ".");
         } else if (namesakeLeases != 0 && onTime > 0 && unlistedCount() >= namesakeLeases) {
             doubts.add(
                     "The BNG's packets come from several source addresses, and the session table may lack all sessions of one."
@@ -381,8 +385,8 @@ final class ListingComparison {
                     && learningPools.contains(pool.pool.id())
                     && shortfall
                             > tolerated(listed.getOrDefault(pool, List.of()).size())) {
-                doubts.add("The session table is " + Plurals.count(shortfall, "session") + " short of what the learning pool "
-                        + pool.pool.id() + " has for this BNG.");
+                doubts.add("The session table is " + Plurals.count(shortfall, "session")
+                        + " short of what the learning pool " + pool.pool.id() + " has for this BNG.");
             }
         });
         return doubts;

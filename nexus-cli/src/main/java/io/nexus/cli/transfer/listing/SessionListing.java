@@ -148,9 +148,9 @@ public final class SessionListing {
             doubts.add("The session table states a total of " + total + ", but shows only " + sessions + ".");
         }
         outline.firstError()
-                .ifPresent(index -> doubts.add(
-                        "Line " + (index + 1) + " of the text is no part of a session table, so it may be an error message: "
-                                + TerminalText.quote(lines.get(index).strip()) + "."));
+                .ifPresent(index -> doubts.add("Line " + (index + 1)
+                        + " of the text is no part of a session table, so it may be an error message: "
+                        + TerminalText.quote(lines.get(index).strip()) + "."));
         return doubts;
     }
 

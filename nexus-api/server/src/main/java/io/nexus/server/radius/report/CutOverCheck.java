@@ -54,11 +54,14 @@ final class CutOverCheck {
         REPLICA_STALE("The responding node could not confirm that its leases are current"),
         NO_ACCOUNTING("No accounting arrived in the period"),
         BNG_NOT_REPORTING("Some BNGs are silent or send no Interim-Updates, so their sessions may be unknown"),
-        PATH_SILENT("Some nodes or RADIUS servers no longer deliver a BNG's accounting packets, so sessions may be unknown"),
+        PATH_SILENT(
+                "Some nodes or RADIUS servers no longer deliver a BNG's accounting packets, so sessions may be unknown"),
         BNG_WITHOUT_LEASES(
-                "Some BNGs send accounting for sessions but have no lease", " Check that their accounting has the addresses."),
+                "Some BNGs send accounting for sessions but have no lease",
+                " Check that their accounting has the addresses."),
         PERIOD_TOO_SHORT(
-                "Not every session had to send accounting in the period", " Wait, or lengthen it to the interim interval."),
+                "Not every session had to send accounting in the period",
+                " Wait, or lengthen it to the interim interval."),
         UNKNOWN_SESSIONS(
                 "Nexus still meets new sessions in Interim-Updates",
                 " If that persists, Starts are lost or" + " lack the address, or a pool's ttl is too short."),
@@ -81,7 +84,9 @@ final class CutOverCheck {
         OLD_SHARE_FULL(
                 "The old allocator has no free address in its share of some pools", " See `nexus pool share POOL`."),
         COPY_NEEDED("Some sessions of moved BNGs still depend on the copied accounting", " Keep copying it."),
-        NODES_NEEDED("Some sessions of BNGs that went back still send accounting to the nodes", " Keep their proxy entries.");
+        NODES_NEEDED(
+                "Some sessions of BNGs that went back still send accounting to the nodes",
+                " Keep their proxy entries.");
 
         final String message;
         final String advice;

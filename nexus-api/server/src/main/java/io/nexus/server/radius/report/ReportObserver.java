@@ -51,8 +51,8 @@ public final class ReportObserver {
         if (!isStop) {
             counters.unrecorded(
                     bng,
-                    "The BNG sends accounting for " + reported + ", but pool " + pool.id() + " allocates /" + pool.unitLength()
-                            + ". Exclude the prefix from the pool.");
+                    "The BNG sends accounting for " + reported + ", but pool " + pool.id() + " allocates /"
+                            + pool.unitLength() + ". Exclude the prefix from the pool.");
         }
     }
 

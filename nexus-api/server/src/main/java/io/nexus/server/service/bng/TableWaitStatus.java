@@ -66,7 +66,8 @@ public final class TableWaitStatus {
         if (untilMillis == 0) {
             text += "No BNG has used the pool since. ";
         } else if (untilMillis > pools.nowMillis()) {
-            text += "That takes until about " + Instant.ofEpochSecond(untilMillis / 1_000) + ", if the BNGs send accounting. ";
+            text += "That takes until about " + Instant.ofEpochSecond(untilMillis / 1_000)
+                    + ", if the BNGs send accounting. ";
         }
         if (!awaited.isEmpty()) {
             text += "The pool needs further accounting packets from " + describe(awaited) + ". ";

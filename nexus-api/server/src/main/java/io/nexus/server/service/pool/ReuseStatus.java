@@ -27,7 +27,8 @@ final class ReuseStatus {
 
     /** The names are part of the API. */
     private enum Promise {
-        ACCOUNTING("Accounting decides when an address is reused, so a lost or false accounting packet can cause a duplicate."),
+        ACCOUNTING(
+                "Accounting decides when an address is reused, so a lost or false accounting packet can cause a duplicate."),
         PARTIAL("An address is reused only after two session tables lack it, but a duplicate is still possible."),
         TABLES(
                 "An address is reused only after two session tables lack it, so lost or false accounting cannot give it to"

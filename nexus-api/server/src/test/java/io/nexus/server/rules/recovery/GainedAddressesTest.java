@@ -246,7 +246,8 @@ class GainedAddressesTest extends RadiusHttpTestBase {
         http.cluster.passSeconds(7_200);
 
         assertThat(user("flats").access().text("reason")).isEqualTo(WAITS);
-        assertThat(http.get("/api/v1/alerts").body()).contains("wait for accounting from its BNGs", "pool resume flats");
+        assertThat(http.get("/api/v1/alerts").body())
+                .contains("wait for accounting from its BNGs", "pool resume flats");
         RadiusLine forgotten = user("flats").with(ADDRESS, "10.2.0.2");
         pass(2, 60, forgotten);
         assertThat(fill("flats")).isEmpty();

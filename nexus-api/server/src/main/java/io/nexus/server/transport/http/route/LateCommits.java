@@ -21,7 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class LateCommits {
     private static final long TICK_MILLIS = 100;
     private static final Problem LATE = Problem.retry(
-            Reason.OVERLOADED, Duration.ofSeconds(1), "The accounting packet has not been committed yet. Try another node.");
+            Reason.OVERLOADED,
+            Duration.ofSeconds(1),
+            "The accounting packet has not been committed yet. Try another node.");
 
     private final Scheduler scheduler;
     private final Set<Wait> waits = ConcurrentHashMap.newKeySet();
