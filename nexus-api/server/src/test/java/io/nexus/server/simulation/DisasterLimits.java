@@ -35,6 +35,7 @@ final class DisasterLimits implements Limits {
     private final Map<String, Long> lastResortMillis = new HashMap<>();
 
     private long repairedMillis;
+    private long rolledBackMillis;
 
     DisasterLimits(Run run, SimulatedCluster cluster, Observations seen, DetailFile detailFile) {
         this.detailFile = detailFile;
@@ -47,6 +48,10 @@ final class DisasterLimits implements Limits {
 
     void outageBegan() {
         repairedMillis = AddressUse.NEVER;
+    }
+
+    void disksRolledBack() {
+        rolledBackMillis = loop.now();
     }
 
     void outageEnded() {
@@ -164,9 +169,14 @@ final class DisasterLimits implements Limits {
         if (use != null
                 && !use.line.equals(login.line())
                 && use.knownMillis >= receivedMillis.get(login)
-                && loop.now() > use.protectedUntilMillis) {
+                && (loop.now() > use.protectedUntilMillis || hasOutlastedRollback(login, use))) {
             use.loseProtection(Exemption.FORGOTTEN_ADDRESS, use.forgottenMillis);
         }
+    }
+
+    /** The schedule holds back only new logins after a rollback, so one that a node already had precedes all proof of the loss. */
+    private boolean hasOutlastedRollback(Packet login, AddressUse use) {
+        return use.forgottenMillis != 0 && receivedMillis.get(login) <= rolledBackMillis;
     }
 
     private void reported(@Nullable AddressUse use, Packet report) {

@@ -244,6 +244,7 @@ final class DisasterSchedule implements FaultSchedule {
         limits.forget(SEGMENTS, lostFromMillis, bng -> 0);
         run.trace().log(null, () -> "the disks are rolled back");
         cluster.rollBack(old.values());
+        limits.disksRolledBack();
         blocksLogins = true;
         cluster.run(topology.bngs.stream()
                 .mapToLong(Bng::longestIntervalMillis)

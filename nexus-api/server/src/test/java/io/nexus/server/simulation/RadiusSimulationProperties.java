@@ -82,6 +82,14 @@ class RadiusSimulationProperties {
                 .isEmpty();
     }
 
+    /** A login that was waiting at a node is decided 130 ms after the disks are rolled back. */
+    @Test
+    void loginThatOutlastsARollback_isAKnownLimit() {
+        assertThat(RadiusSimulation.run(Setup.of(3_994_597, Population.AMBIGUOUS))
+                        .failures())
+                .isEmpty();
+    }
+
     /** Whether a run rolls back its disks depends on its traffic, so this takes the first such run among the disaster seeds. */
     @Test
     void classAttribute_provesThatDisksWereRolledBack() {
