@@ -1,12 +1,12 @@
 package io.nexus.statemachine.allocator.session;
 
-/** What a report does to a lease of its session's line. {@code ReportHandler} tries the rules in this order. */
+/** What a packet does to a lease of its session's line. {@code ReportHandler} tries the rules in this order. */
 public enum AccountingRule {
     /** The Stop is that of an earlier session with the same id, so it changes nothing. */
     STOP_OF_EARLIER_LOGIN,
     /**
      * A Stop with this session id has arrived before, and nothing shows that a new session reuses the id, so the
-     * report is late.
+     * packet is late.
      */
     STOPPED_SESSION_ID,
     /** The Stop was sent before the login that it would end, so the lease stays. */

@@ -1,7 +1,7 @@
 package io.nexus.statemachine.allocator.session;
 
 /**
- * Whether a report shows the use of an address that only its Class attribute names. The question arises after lost writes, which may
+ * Whether a packet shows the use of an address that only its Class attribute names. The question arises after lost writes, which may
  * have had the session's lease. {@code ForgottenSessions} tries the rules in this order.
  */
 public enum ClassRule {
@@ -10,7 +10,7 @@ public enum ClassRule {
     /** Any other Stop shows no use. */
     OTHER_STOP(false),
     /**
-     * The pool knows the session, or the report is no Interim-Update of a session from before the repair, or it was
+     * The pool knows the session, or the packet is no Interim-Update of a session from before the repair, or it was
      * sent before the repair.
      */
     NOT_FORGOTTEN(false),

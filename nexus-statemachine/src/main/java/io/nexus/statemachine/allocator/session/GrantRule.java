@@ -20,12 +20,12 @@ public enum GrantRule {
      */
     RADIUS_LOGIN_IS_EARLIER,
     /**
-     * A login is the subscriber's newest session, and no report has shown yet that it is up. The claims of other BNGs are displaced or
+     * A login is the subscriber's newest session, and no packet has shown yet that it is up. The claims of other BNGs are displaced or
      * contested.
      */
     RADIUS_LOGIN,
     /**
-     * The newest session is such a login's, and has reported. The sessions with contested claims have to end too. A report does not
+     * The newest session is such a login's, and has sent accounting. The sessions with contested claims have to end too. A packet does not
      * count if its session id has had a Stop in the last ten minutes, because it may be a late copy. Nor does it count if its session
      * began before the other BNG was granted the lease, provided that Nexus knows both times.
      */

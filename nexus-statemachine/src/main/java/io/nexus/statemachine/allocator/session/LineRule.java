@@ -28,7 +28,7 @@ public enum LineRule {
     EQUAL_REQUEST(Verdict.LIKELY),
     /** The MAC address and the circuit id are the same, but the remote id or the line label has changed. */
     MAC_AND_CIRCUIT(Verdict.LIKELY),
-    /** The name's only line has this MAC address, at another BNG that reports. Devices ship with equal addresses. */
+    /** The name's only line has this MAC address, at another BNG that sends accounting. Devices ship with equal addresses. */
     MAC_AT_OTHER_BNG(Verdict.LIKELY),
     /** Without MAC addresses to compare, the BNG and its NAS-Port, or its NAS-Port-Id and the line label, are the same. */
     SAME_PORT(Verdict.LIKELY),
@@ -42,11 +42,11 @@ public enum LineRule {
     OTHER_REMOTE_ID(Verdict.OTHER),
     /** At the same BNG, NAS-Port-Id or the line label differs. */
     OTHER_PORT(Verdict.OTHER),
-    /** Two sessions that look like this line have reported the address in turns, or another line that was granted it may still be up. */
+    /** Two sessions that look like this line have sent accounting for the address in turns, or another line that was granted it may still be up. */
     TWIN_DEVICES(Verdict.OTHER),
     /** Nothing shows the line. The lack of a difference does not prove a redial. */
     NO_PROOF(Verdict.OTHER),
-    /** The other line has missed a report, and the ISP lets the login take over the static address. This overrides the other rules. */
+    /** The other line has missed a packet, and the ISP lets the login take over the static address. This overrides the other rules. */
     NEWER_LOGIN(Verdict.LIKELY),
     /** Only at feature level 1, which takes a line without a difference for the same. */
     SIMILAR_LINE(Verdict.PROVEN);

@@ -30,17 +30,17 @@ class RuleNamesPageTest {
         page.paragraph(
                 "`kind=\"login\"`: what does the login get? A full pool or a taken address can still refuse it.");
         page.table(rows(LoginRule.class, rule -> Stream.of()), "Rule", "Meaning");
-        page.heading(2, "Report rules");
+        page.heading(2, "Packet rules");
         page.paragraph(
-                "`kind=\"report\"`: [is the report's session on that line?](session-rules.md#whose-report-is-this)");
+                "`kind=\"report\"`: [is the packet's session on that line?](session-rules.md#whose-packet-is-this)");
         page.table(
                 rows(ReportRule.class, rule -> Stream.of(rule.matches() ? "yes" : "no")),
                 "Rule",
                 "Condition",
                 "Matches");
-        section(page, AccountingRule.class, "what does the report do to that lease?");
-        section(page, ClassRule.class, "after lost writes, does a report use an address that only its `Class` names?");
-        section(page, SupersedeRule.class, "after lost writes, does a report replace another line's lease?");
+        section(page, AccountingRule.class, "what does the packet do to that lease?");
+        section(page, ClassRule.class, "after lost writes, does a packet use an address that only its `Class` names?");
+        section(page, SupersedeRule.class, "after lost writes, does a packet replace another line's lease?");
         section(
                 page,
                 GrantRule.class,
