@@ -88,6 +88,9 @@ public record Claim(
     /** The deadline of the claim and the lease of a BNG that synchronizes. Only the BNG, an operator or a long silence ends them. */
     public static final long SYNCHRONIZED = Expiry.MILLIS_MAX - 999;
 
+    /** A pool adopts a generation that a BNG states only if it is below this one, so that a faulty BNG cannot use up the pool's generations. */
+    public static final int STATED_GENERATION_MAX = 1 << 30;
+
     /** The order is part of the durable format. */
     public enum State {
         /** The BNG has an offer, and uses the address only after it has confirmed that. */

@@ -30,6 +30,7 @@ final class LostTableScenarios {
                         Scenario.logs("listed-lost-lease", LostTableScenarios::listedLostLease),
                         Scenario.logs("listed-with-recurring-generation", LostTableScenarios::recurringGeneration),
                         Scenario.logs("listed-with-higher-rival", LostTableScenarios::contestedByHigherGeneration),
+                        Scenario.logs("listed-with-unreached-generation", LostTableScenarios::unreachedGeneration),
                         Scenario.logs("in-use-on-reserved-address", LostTableScenarios::onReservedAddress),
                         Scenario.logs("in-use-beside-radius-device", LostTableScenarios::besideRadiusDevice),
                         Scenario.logs("listed-beside-second-line", LostTableScenarios::besideSecondLine))
@@ -138,6 +139,25 @@ final class LostTableScenarios {
         bng.finishTable(contested);
         s.maybe(pool::endDistrust);
         new SyncingBng(pool, "bng-2").sendTable(owner);
+    }
+
+    /** A pool that knows of no lost writes has not reached the generation of a listed session. The subscriber then logs in again. */
+    private static void unreachedGeneration(Scenario s) {
+        ScenarioPool pool = ScenarioPool.open(s);
+        ApiSession stale = pool.syncingSession();
+        s.maybeOneOf(
+                stale::offer,
+                () -> stale.at("bng-3").allocate(),
+                () -> stale.at("bng-3").allocate().releaseGateway(),
+                () -> stale.on(OTHER_ADDRESS).allocate(),
+                () -> stale.of("john").at("bng-3").allocate());
+        s.pause(1);
+        stale.assumeLostGrant(s.oneOf(List.of(5, 50, 1, GENERATION_MAX - 1, GENERATION_MAX)));
+        s.oneStepOf(() -> new SyncingBng(pool, "bng-1").sendTable(stale), stale::reclaim);
+        s.pause(1);
+        ApiSession later = stale.at(s.oneOf(List.of("bng-2", "bng-1", "bng-3")));
+        s.oneStepOf(later::allocate, () -> LeaseChanges.moveToRadius(pool));
+        new SyncingBng(pool, later.gateway).sendTable(later);
     }
 
     /** The restored rows reserve jane's address for john. Her BNG lists or reclaims her session, and john asks for an address. */

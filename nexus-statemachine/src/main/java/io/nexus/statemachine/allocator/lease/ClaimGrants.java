@@ -106,6 +106,8 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
         if (rule == GrantRule.MOVE) {
             generation = claims().nextGeneration(lease);
             others = claims().displaced(others);
+        } else if (isBehindClaims(lease, claims, session)) {
+            generation = claims().nextGeneration(lease);
         }
         boolean isRepeat = latest == null
                 ? rule != GrantRule.MOVE && mayHaveReleased(lease)
@@ -124,6 +126,15 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
         renewHandler.renewIfPermanent(lease);
         followDevice(lease, mac == 0 && sameLine != null ? sameLine.mac() : mac);
         claims().write(lease, others.plus(LeaseClaims.claimOf(lease.row(), grant)), generation);
+    }
+
+    /**
+     * True if the lease's generation would make the new session look earlier than a claimed one. A redial considers only its own claim,
+     * because that claim would otherwise span the generation of another BNG's session, which could then pass for a standby's.
+     */
+    private boolean isBehindClaims(UnitState lease, Claims claims, @Nullable Claim session) {
+        Predicate<Claim> isAhead = claim -> claims().isAhead(claim, lease.row().generation());
+        return session == null ? claims.has(isAhead) : isAhead.test(session);
     }
 
     /** True if the claim has ended without proof, and another BNG's session has the lease now. The claim keeps its state then. */

@@ -10,6 +10,11 @@ class Level5SegmentRules extends SegmentRules {
     }
 
     @Override
+    public boolean exceedsClaimedGenerations() {
+        return false;
+    }
+
+    @Override
     public boolean detailsListings() {
         return false;
     }

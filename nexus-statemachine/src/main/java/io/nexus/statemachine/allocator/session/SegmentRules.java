@@ -35,6 +35,14 @@ public class SegmentRules {
         return true;
     }
 
+    /**
+     * A new session gets a generation above those of the claims on its address, because the generation orders a subscriber's sessions.
+     * A BNG can state one that the pool has not reached, if lost writes or an earlier pool of the address have issued it.
+     */
+    public boolean exceedsClaimedGenerations() {
+        return true;
+    }
+
     /** A scan for a listing reads no suspect or marked address of another BNG, and the findings say which addresses are unchanged or waiting. */
     public boolean detailsListings() {
         return true;

@@ -189,6 +189,7 @@ public record LeaseClaims(BatchTransaction transaction) {
 
     /** Returns a generation that the lease has not had, so that the renewals of its earlier sessions fail. */
     public int nextGeneration(UnitState lease) {
+        coverGenerations(lease.pool(), lease.row().claims(), lease.row().generation());
         lease.pool()
                 .raiseFloor(CausalLength.afterAdd(
                         CausalLength.afterRemove(lease.row().generation())));
@@ -196,11 +197,35 @@ public record LeaseClaims(BatchTransaction transaction) {
         return lease.pool().nextCausalLength();
     }
 
+    /** True if the claim's session may know a generation above that of its lease, so that a later session needs a new one. */
+    public boolean isAhead(Claim claim, int leaseGeneration) {
+        int known = highestGeneration(claim);
+        return transaction.rules().exceedsClaimedGenerations()
+                && known > leaseGeneration
+                && known < Claim.STATED_GENERATION_MAX;
+    }
+
+    /** An offer or a renewal can leave the last generation of a claim below its first one. */
+    private static int highestGeneration(Claim claim) {
+        return Math.max(claim.grant().firstGeneration(), claim.grant().generation());
+    }
+
+    /** Makes the pool's next generation exceed those of the claims that are {@linkplain #isAhead ahead} of their lease. */
+    public void coverGenerations(PoolState pool, Claims claims, int leaseGeneration) {
+        for (Claim claim : claims.all()) {
+            if (isAhead(claim, leaseGeneration) && pool.nextCausalLength() <= highestGeneration(claim)) {
+                pool.raiseFloor(CausalLength.afterAdd(CausalLength.afterRemove(highestGeneration(claim))));
+                transaction.pools().touch(pool);
+            }
+        }
+    }
+
     public void write(UnitState lease, Claims claims) {
         write(lease, claims, lease.row().generation());
     }
 
     public void write(UnitState lease, Claims claims, int generation) {
+        coverGenerations(lease.pool(), claims, generation);
         AllocationRow row = lease.row();
         AllocationRow next = synchronize(row.with(
                 generation,
@@ -477,6 +502,7 @@ public record LeaseClaims(BatchTransaction transaction) {
     public void rejudge(UnitState unit, Claims claims) {
         FormerRow former = Objects.requireNonNull(unit.former());
         Suspicion suspicion = Objects.requireNonNull(former.suspicion());
+        coverGenerations(unit.pool(), claims, suspicion.lease().generation());
         FormerRow next = judge(
                 unit.pool(),
                 suspicion.lease().withClaims(fitted(unit.pool(), claims)),

@@ -34,9 +34,6 @@ import org.jspecify.annotations.Nullable;
  * claim that a table has added, or has listed with another generation, counts as a repeated grant.
  */
 final class ListedSession {
-    /** A higher generation in a table cannot be true, and would use up those of the pool. */
-    private static final int GENERATION_MAX = 1 << 30;
-
     final Reclaim listed;
     final UnitState target;
 
@@ -163,7 +160,7 @@ final class ListedSession {
     }
 
     private boolean isLostGrant() {
-        if (!lost.isAvoiding() || listed.generation() >= GENERATION_MAX) {
+        if (!lost.isAvoiding() || listed.generation() >= Claim.STATED_GENERATION_MAX) {
             return false;
         }
         if (claims.all().isEmpty()) {

@@ -176,6 +176,7 @@ final class ListedSessionWriter {
                             next.overridesReservation(),
                             next.isShared()));
         } else if (pool.hasCausalLengthLeft() && !ReleasePolicy.isStrictQuarantine(target.former())) {
+            coverListedGeneration();
             // Only the end of a lease makes an address suspect, so the session gets a lease of no duration.
             AllocationRow lease = lease(transaction.clockMillis());
             UnitState unit = transaction.allocate(
@@ -206,6 +207,13 @@ final class ListedSessionWriter {
         }
     }
 
+    /** Keeps a new lease from getting a generation below that of its session, which an earlier pool of the address may have issued. */
+    private void coverListedGeneration() {
+        if (transaction.rules().exceedsClaimedGenerations() && generation < Claim.STATED_GENERATION_MAX) {
+            pool.raiseFloor(CausalLength.afterAdd(generation));
+        }
+    }
+
     /** A lost grant began a new session, which displaces the others. Otherwise the BNG has taken the same session over. */
     private Claims asOwner(Claims all) {
         Claims others = all.without(session::isOwn);
@@ -226,6 +234,7 @@ final class ListedSessionWriter {
             end(target, target.row().stage().isOffer() ? EndReason.UNCONFIRMED : EndReason.SUPERSEDED, null);
         }
         coverLostGeneration();
+        coverListedGeneration();
         long since = now;
         if (former != null && former.suspicion() != null && former.holder().equals(session.holder)) {
             since = Math.min(
