@@ -2,6 +2,8 @@ package io.nexus.server.simulation;
 
 import io.nexus.api.v1.Allocation;
 import io.nexus.statemachine.model.Credential;
+import io.nexus.statemachine.model.GroupEntry;
+import io.nexus.statemachine.model.Reason;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -291,14 +293,39 @@ final class ApiBng {
         channel.send(null, ApiRequest.releaseGateway(id, source.id), RELEASE_MILLIS, () -> true, reply -> {
             if (reply.refusal() == null) {
                 isUp = true;
+            } else if (reply.refusal() == Reason.INVALID_FIELD) {
+                GroupEntry group = cluster.nodes().get(0).context().resolver().localGroup(source.id);
+                releaseEach(group == null ? List.of(source.id) : group.pools());
             } else {
                 run.loop().after(1_000, this::restartEmpty);
             }
         });
     }
 
+    /** Releases the pools one by one, as the refusal of a whole pool group advises. A single pool must accept the release. */
+    private void releaseEach(List<String> pools) {
+        if (pools.isEmpty()) {
+            isUp = true;
+            return;
+        }
+        channel.send(null, ApiRequest.releaseGateway(id, pools.get(0)), RELEASE_MILLIS, () -> true, reply -> {
+            if (reply.refusal() == null) {
+                releaseEach(pools.subList(1, pools.size()));
+                return;
+            }
+            if (reply.refusal() == Reason.INVALID_FIELD) {
+                run.finding(Violation.Kind.UNEXPECTED_ANSWER, null, null)
+                        .report(name + " ReleaseGateway in " + pools.get(0) + " got " + reply);
+            }
+            run.loop().after(1_000, this::restartEmpty);
+        });
+    }
+
     /** Takes the sessions of a failed BNG, except those of subscribers that it serves itself. One that renews also omits those who are dialling. */
     void takeOver(ApiBng failed) {
+        if (!profile.namesItself) {
+            failed.channel.addUnnamedStandby(channel);
+        }
         keeper.start();
         for (ApiSession session : failed.sessions()) {
             if (!table.containsKey(session.subscriber)

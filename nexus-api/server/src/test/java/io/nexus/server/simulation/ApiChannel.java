@@ -3,6 +3,8 @@ package io.nexus.server.simulation;
 import io.nexus.server.simulation.Violation.Kind;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.Reason;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,11 @@ final class ApiChannel {
     private final String gateway;
     private final RandomStream random;
     private final boolean poolsChange;
+    private final Set<Credential.Limits> usedKeys = new HashSet<>();
+
+    /** The BNGs that have taken over this one's sessions, and reclaim them under its id because they do not name themselves. */
+    private final Set<ApiChannel> unnamedStandbys = new HashSet<>();
+
     private int requests;
     private int lastAbandoned;
     private long cutOffUntilMillis;
@@ -47,6 +54,23 @@ final class ApiChannel {
         this.name = name;
         this.gateway = gateway;
         this.random = run.random("network of " + name);
+    }
+
+    void addUnnamedStandby(ApiChannel standby) {
+        unnamedStandbys.add(standby);
+    }
+
+    /** True if this BNG and its unnamed standbys have called with different scopes, so that Nexus may take them for two BNGs with one id. */
+    private boolean hasIdWithSeveralScopes() {
+        Set<ApiChannel> users = new HashSet<>();
+        addUsersOfId(users);
+        return users.stream().flatMap(user -> user.usedKeys.stream()).distinct().count() > 1;
+    }
+
+    private void addUsersOfId(Set<ApiChannel> users) {
+        if (users.add(this)) {
+            unnamedStandbys.forEach(standby -> standby.addUsersOfId(users));
+        }
     }
 
     void cutOff(long millis) {
@@ -110,6 +134,7 @@ final class ApiChannel {
     }
 
     private void serve(Attempt attempt, Credential.Limits sentKey, Consumer<ApiReply> bng) {
+        usedKeys.add(sentKey);
         var unused = attempt.request
                 .serve(random.oneOf(cluster.nodes()), sentKey, attempt.id, attempt.ageMillis)
                 .thenAccept(reply -> {
@@ -127,8 +152,10 @@ final class ApiChannel {
                     }
                     // The address that a request names may have been excluded, or have left the pools.
                     // A release names no address, so a pool group refuses it if it fits two leases.
-                    boolean mayBeInvalid =
-                            (poolsChange && attempt.request.namesAddress()) || attempt.request.isRelease();
+                    // A pool group refuses the release of a gateway id whose pools record different scopes.
+                    boolean mayBeInvalid = (poolsChange && attempt.request.namesAddress())
+                            || attempt.request.isRelease()
+                            || (attempt.request.type() == ApiRequest.Type.RELEASE_OF_BNG && hasIdWithSeveralScopes());
                     if (reply.refusal() == Reason.INVARIANT_BROKEN
                             || (reply.refusal() == Reason.INVALID_FIELD && !mayBeInvalid)) {
                         run.finding(Kind.UNEXPECTED_ANSWER, attempt.line, null).report(attempt + " got " + reply);

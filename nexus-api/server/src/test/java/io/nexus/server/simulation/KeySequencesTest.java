@@ -191,6 +191,25 @@ class KeySequencesTest {
         assertThat(newcomer().address()).isEqualTo(ann.address());
     }
 
+    /** Two BNGs that share the id would make the same calls, and one release must not free the addresses of both. */
+    @Test
+    void releaseOfAnIdWithTwoScopes_isRefusedForAPoolGroup_andAcceptedForEachPool() {
+        String group = Isp.source(
+                run, cluster, PoolSettings.DEFAULT, "group", List.of("10.0.1.0/30", "10.0.2.0/30"), 0, LEASE_SECONDS);
+        List<String> pools =
+                cluster.nodes().get(0).context().resolver().localGroup(group).pools();
+        Limits own = new Limits(List.of(group), List.of(), List.of(), Grants.NONE, "");
+        call(own, ApiRequest.allocate("bob", pools.get(0), "a"));
+        Allocation ann = call(own, ApiRequest.allocate("ann", pools.get(1), "a")).allocation();
+        assertThat(call(wide, ApiRequest.reclaim(ann, "")).refusal()).isNull(); // from a standby with another scope
+
+        assertThat(call(own, ApiRequest.releaseGateway("a", group)).refusal())
+                .isEqualTo(Reason.INVALID_FIELD);
+        for (String member : pools) {
+            assertThat(call(own, ApiRequest.releaseGateway("a", member))).isEqualTo(ApiReply.DONE);
+        }
+    }
+
     private void grow() {
         PoolSpec wider = NewPools.of(pool, "10.0.0.0/29", 0, "", List.of(), List.of(), "", 0, Map.of());
         SimulatedNode node = cluster.nodes().get(0);
