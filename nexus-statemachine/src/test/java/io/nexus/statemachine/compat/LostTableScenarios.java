@@ -33,7 +33,8 @@ final class LostTableScenarios {
                         Scenario.logs("listed-with-unreached-generation", LostTableScenarios::unreachedGeneration),
                         Scenario.logs("in-use-on-reserved-address", LostTableScenarios::onReservedAddress),
                         Scenario.logs("in-use-beside-radius-device", LostTableScenarios::besideRadiusDevice),
-                        Scenario.logs("listed-beside-second-line", LostTableScenarios::besideSecondLine))
+                        Scenario.logs("listed-beside-second-line", LostTableScenarios::besideSecondLine),
+                        Scenario.logs("listed-after-radius-report", LostTableScenarios::afterRadiusReport))
                 .flatMap(Function.identity());
     }
 
@@ -210,6 +211,37 @@ final class LostTableScenarios {
         s.oneStepOf(() -> new SyncingBng(pool, session.gateway).sendTable(session), session::reclaim);
         s.pause(1);
         radius.update();
+    }
+
+    /**
+     * Lost writes moved jane between RADIUS and bng-1, and her RADIUS session takes the lease before bng-1 lists its session.
+     * Only a RADIUS session that begins after that table ends the listed one.
+     */
+    private static void afterRadiusReport(Scenario s) {
+        ScenarioPool pool = ScenarioPool.open(s);
+        SyncingBng bng = new SyncingBng(pool, "bng-1");
+        ApiSession session = pool.syncingSession();
+        RadiusSession radius = pool.radiusSession();
+        radius.bng = BNG_2;
+        s.pause(60);
+        session.assumeLostGrant(50);
+        pool.loseWrites();
+        radius.update();
+        s.pause(30);
+        bng.sendTable(session);
+        s.pause(60);
+        s.maybeOneOf(
+                () -> radius.beganAtMillis = s.script().nowMillis(), // the report has no session time
+                radius::logIn,
+                () -> {
+                    RadiusSession later = radius.next("later");
+                    later.logIn();
+                    later.start();
+                });
+        radius.update();
+        s.usually(radius::stop);
+        s.pause(1);
+        bng.sendTable(session);
     }
 
     /**

@@ -116,7 +116,8 @@ final class PoolReport {
 
     /**
      * Dates the beginning of the reporting session. Returns 0 if the id has had a Stop, because the report and its login may then
-     * be late copies. A session can claim an earlier login than its own, so the time in the report counts if it is clearly later.
+     * be late copies, and if neither a login nor the report gives a time. A session can claim an earlier login than its own, so the
+     * time in the report counts if it is clearly later.
      */
     long upSinceMillis(AccountingSession session) {
         if (hasStopped) {
@@ -129,7 +130,10 @@ final class PoolReport {
                 || !timing.isUpdate()
                 || beganMillis < timer.sentAtMillis() - SessionTracker.CLOCK_SLACK_MILLIS;
         if (session.loginAtMillis() == 0) {
-            return isDated ? beganMillis + SessionTracker.CLOCK_SLACK_MILLIS : transaction.clockMillis();
+            if (isDated) {
+                return beganMillis + SessionTracker.CLOCK_SLACK_MILLIS;
+            }
+            return transaction.rules().needsProofOfLaterRadiusSession() ? 0 : transaction.clockMillis();
         }
         return Math.max(session.loginAtMillis(), isDated ? beganMillis - SessionTracker.CLOCK_SLACK_MILLIS : 0);
     }

@@ -15,6 +15,11 @@ class Level5SegmentRules extends SegmentRules {
     }
 
     @Override
+    public boolean needsProofOfLaterRadiusSession() {
+        return false;
+    }
+
+    @Override
     public boolean detailsListings() {
         return false;
     }

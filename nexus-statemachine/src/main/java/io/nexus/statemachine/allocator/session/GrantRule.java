@@ -26,8 +26,8 @@ public enum GrantRule {
     RADIUS_LOGIN,
     /**
      * The newest session is such a login's, and has sent accounting. The sessions with contested claims have to end too. A packet does not
-     * count if its session id has had a Stop in the last ten minutes, because it may be a late copy. Nor does it count if its session
-     * began before the other BNG was granted the lease, provided that Nexus knows both times.
+     * count if its session id has had a Stop in the last ten minutes, because it may be a late copy. Nor does it count unless its session
+     * is known to have begun after the other BNG was granted the lease or, if that grant is lost, first listed its session.
      */
     RADIUS_START
 }

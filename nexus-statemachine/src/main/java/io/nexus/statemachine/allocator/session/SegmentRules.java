@@ -43,6 +43,15 @@ public class SegmentRules {
         return true;
     }
 
+    /**
+     * A report ends a contested session only if its own session is known to have begun later. A session that Nexus knows only from
+     * a table may have begun at any time before that table. Neither a re-authentication nor an Interim-Update without a session
+     * time shows when a RADIUS session began.
+     */
+    public boolean needsProofOfLaterRadiusSession() {
+        return true;
+    }
+
     /** A scan for a listing reads no suspect or marked address of another BNG, and the findings say which addresses are unchanged or waiting. */
     public boolean detailsListings() {
         return true;

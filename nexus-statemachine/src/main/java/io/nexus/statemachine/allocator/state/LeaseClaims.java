@@ -413,10 +413,15 @@ public record LeaseClaims(BatchTransaction transaction) {
                 .mapToLong(AccountingSession::loginAtMillis)
                 .max()
                 .orElse(0);
-        if (hasRepeatedLogin(row.usage().sessions(), loginAt)) {
+        if (hasRepeatedLogin(row.usage().sessions(), loginAt, AccountingSession::isUser)) {
+            // A re-authentication gives a running session a new login time, which does not make it newer than a contested one.
+            boolean sparesContested = transaction.rules().needsProofOfLaterRadiusSession()
+                    && hasRepeatedLogin(
+                            row.usage().sessions(), loginAt, earlier -> earlier.state() == AccountingSession.State.OPEN);
             // The later time also keeps the next report from displacing these claims.
             others = others.changing(
-                    Claim::mayContinue, claim -> claim.with(claim.grant().notBefore(loginAt + 1)));
+                    claim -> claim.mayContinue() || (sparesContested && claim.isHolders(State.CONTESTED)),
+                    claim -> claim.with(claim.grant().notBefore(loginAt + 1)));
         }
         GrantRule rule = judgeLogin(row, others, loginAt, upSinceMillis);
         Claims next = switch (rule) {
@@ -438,9 +443,11 @@ public record LeaseClaims(BatchTransaction transaction) {
             return GrantRule.RADIUS_LOGIN_IS_EARLIER;
         }
         // A session that stayed behind when the subscriber moved to the API says nothing about a later login.
+        // A claim that a table has added has the time of that table, which is the latest at which its session can have begun.
+        boolean needsProof = transaction.rules().needsProofOfLaterRadiusSession();
         boolean showsNewerSession = upSinceMillis != 0
                 && !others.has(claim -> claim.isHolders(State.CONTESTED)
-                        && claim.grant().hasLogPosition()
+                        && (needsProof || claim.grant().hasLogPosition())
                         && claim.grant().atMillis() > upSinceMillis);
         if (!showsNewerSession && transaction.rules().checksReportsOfMoves()) {
             return GrantRule.RADIUS_LOGIN;
@@ -453,8 +460,9 @@ public record LeaseClaims(BatchTransaction transaction) {
         return hasReported ? GrantRule.RADIUS_START : GrantRule.RADIUS_LOGIN;
     }
 
-    /** True if the login of this time has the id of an earlier entry, as a retransmission or a re-authentication has. */
-    private static boolean hasRepeatedLogin(List<AccountingSession> sessions, long loginAtMillis) {
+    /** True if the login of this time has the id of an earlier entry that passes the test, as a retransmission or a re-authentication has. */
+    private static boolean hasRepeatedLogin(
+            List<AccountingSession> sessions, long loginAtMillis, Predicate<AccountingSession> test) {
         return any(
                 sessions,
                 login -> login.isPending()
@@ -462,7 +470,7 @@ public record LeaseClaims(BatchTransaction transaction) {
                         && !login.id().isEmpty()
                         && any(
                                 sessions,
-                                earlier -> earlier.isUser()
+                                earlier -> test.test(earlier)
                                         && earlier.loginAtMillis() < loginAtMillis
                                         && earlier.id().equals(login.id())
                                         && earlier.isAt(login.bng())));
