@@ -200,11 +200,11 @@ class KeySequencesTest {
                 cluster.nodes().get(0).context().resolver().localGroup(group).pools();
         Limits own = new Limits(List.of(group), List.of(), List.of(), Grants.NONE, "");
         call(own, ApiRequest.allocate("bob", pools.get(0), "a"));
-        Allocation ann = call(own, ApiRequest.allocate("ann", pools.get(1), "a")).allocation();
+        Allocation ann =
+                call(own, ApiRequest.allocate("ann", pools.get(1), "a")).allocation();
         assertThat(call(wide, ApiRequest.reclaim(ann, "")).refusal()).isNull(); // from a standby with another scope
 
-        assertThat(call(own, ApiRequest.releaseGateway("a", group)).refusal())
-                .isEqualTo(Reason.INVALID_FIELD);
+        assertThat(call(own, ApiRequest.releaseGateway("a", group)).refusal()).isEqualTo(Reason.INVALID_FIELD);
         for (String member : pools) {
             assertThat(call(own, ApiRequest.releaseGateway("a", member))).isEqualTo(ApiReply.DONE);
         }

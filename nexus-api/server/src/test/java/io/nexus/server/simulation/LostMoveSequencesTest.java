@@ -42,7 +42,8 @@ class LostMoveSequencesTest {
 
     @ParameterizedTest
     @CsvSource({"5, true", "5, false", "6, true", "6, false"})
-    void reauthenticationOfTheEarlierRadiusSession_endsTheListedSession_onlyAtLevel5(int level, boolean hasSessionTime) {
+    void reauthenticationOfTheEarlierRadiusSession_endsTheListedSession_onlyAtLevel5(
+            int level, boolean hasSessionTime) {
         try (LostMove move = new LostMove(level, hasSessionTime)) {
             move.radius("earlier", Map.of());
             move.reportEarlierSession("Interim-Update");

@@ -414,10 +414,13 @@ public record LeaseClaims(BatchTransaction transaction) {
                 .max()
                 .orElse(0);
         if (hasRepeatedLogin(row.usage().sessions(), loginAt, AccountingSession::isUser)) {
-            // A re-authentication gives a running session a new login time, which does not make it newer than a contested one.
+            // A re-authentication gives a running session a new login time, which does not make it newer than a
+            // contested one.
             boolean sparesContested = transaction.rules().needsProofOfLaterRadiusSession()
                     && hasRepeatedLogin(
-                            row.usage().sessions(), loginAt, earlier -> earlier.state() == AccountingSession.State.OPEN);
+                            row.usage().sessions(),
+                            loginAt,
+                            earlier -> earlier.state() == AccountingSession.State.OPEN);
             // The later time also keeps the next report from displacing these claims.
             others = others.changing(
                     claim -> claim.mayContinue() || (sparesContested && claim.isHolders(State.CONTESTED)),
@@ -443,7 +446,8 @@ public record LeaseClaims(BatchTransaction transaction) {
             return GrantRule.RADIUS_LOGIN_IS_EARLIER;
         }
         // A session that stayed behind when the subscriber moved to the API says nothing about a later login.
-        // A claim that a table has added has the time of that table, which is the latest at which its session can have begun.
+        // A claim that a table has added has the time of that table, which is the latest at which its session can have
+        // begun.
         boolean needsProof = transaction.rules().needsProofOfLaterRadiusSession();
         boolean showsNewerSession = upSinceMillis != 0
                 && !others.has(claim -> claim.isHolders(State.CONTESTED)

@@ -20,7 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class UnreachedGenerationTest {
     private static final int LISTED = 5;
 
-    private final Prefix address = new ClaimSegment().bng("bng-1").allocate("ann").prefix();
+    private final Prefix address =
+            new ClaimSegment().bng("bng-1").allocate("ann").prefix();
 
     @ParameterizedTest
     @ValueSource(ints = {FeatureLevel.LEVEL_5, FeatureLevel.LEVEL_6})
