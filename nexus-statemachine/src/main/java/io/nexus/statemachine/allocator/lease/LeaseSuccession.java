@@ -1,5 +1,6 @@
 package io.nexus.statemachine.allocator.lease;
 
+import io.nexus.statemachine.allocator.state.LeaseClaims;
 import io.nexus.statemachine.allocator.index.BngIndex;
 import io.nexus.statemachine.allocator.session.ClaimLiveness;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
@@ -39,8 +40,17 @@ public record LeaseSuccession(BatchTransaction transaction) {
             transaction.replace(lease, row.withClaims(rest));
             return false;
         }
-        transaction.claims().write(lease, rest);
+        LeaseClaims claims = transaction.claims();
+        claims.write(lease, rest, leavesOnlyOffers(row, lease, rest) ? claims.nextGeneration(lease) : row.generation());
         return true;
+    }
+
+    /** True if the last session of the lease's generation has provably ended, and only another BNG's offer keeps the lease. */
+    private boolean leavesOnlyOffers(AllocationRow before, UnitState lease, Claims rest) {
+        return transaction.rules().endsGenerationWithItsSessions()
+                && !before.stage().isOffer()
+                && lease.row().stage().isOffer()
+                && !rest.has(claim -> !claim.isHolders(State.OFFERED) && claim.mayKnow(before.generation()));
     }
 
     /** Gives the lease to its next owner. Returns false if it has none. */

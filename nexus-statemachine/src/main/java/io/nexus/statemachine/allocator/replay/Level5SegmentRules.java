@@ -20,6 +20,11 @@ class Level5SegmentRules extends SegmentRules {
     }
 
     @Override
+    public boolean endsGenerationWithItsSessions() {
+        return false;
+    }
+
+    @Override
     public boolean detailsListings() {
         return false;
     }

@@ -52,6 +52,14 @@ public class SegmentRules {
         return true;
     }
 
+    /**
+     * A lease that a release leaves to another BNG's offer gets a new generation, as it would if it had ended. A delayed renewal of
+     * the released session could otherwise pass for a standby's, and take the lease from the next session.
+     */
+    public boolean endsGenerationWithItsSessions() {
+        return true;
+    }
+
     /** A scan for a listing reads no suspect or marked address of another BNG, and the findings say which addresses are unchanged or waiting. */
     public boolean detailsListings() {
         return true;
