@@ -237,7 +237,7 @@ final class AlertCommandsTest {
         nexus.ok("nexus pool create --range=10.6.0.1-10.6.0.9 --exclude=10.6.0.1 --ttl=1 -- -north");
         nexus.ok("nexus pool create --range=10.6.1.1-10.6.1.9 --gateway=10.6.0.1 -- -south");
         nexus.ok("nexus isp set --realm=odd.example --pool=-north,-south -- -odd");
-        nexus.ok("nexus pool update --exclude= --drain --force -- -north");
+        nexus.ok("nexus pool update --drain --force -- -north");
         nexus.ok("nexus pool learn --wait=1h -- -lost");
         List<Alert> raised = await().atMost(Duration.ofMinutes(1))
                 .until(
@@ -298,6 +298,8 @@ final class AlertCommandsTest {
         alerts.add(QuorumAlerts.alert(1, List.of("-homes"), warnings.get(0)));
         alerts.add(CollisionAlerts.alert(POOL, new CollisionRow(5, "ann", "bob", 1), true));
         alerts.add(CollisionAlerts.count("-homes", 1));
+        alerts.add(HeldGatewayAlerts.alert(
+                POOL.spec(), POOL.spec(), AddressText.parseAddressOrPrefix("10.0.0.10").get()));
         nexus.ok("nexus key create portal --role=reader --expires=1d");
         Credential key = new Credential(
                 "portal", Credential.Kind.API_KEY, List.of(), Role.READER, Credential.Limits.NONE, 0, 1, 2, 0);

@@ -44,7 +44,7 @@ public final class HeldGatewayAlerts {
         });
     }
 
-    private static Alert alert(PoolSpec owner, PoolSpec other, Prefix gateway) {
+    static Alert alert(PoolSpec owner, PoolSpec other, Prefix gateway) {
         return AlertKind.POOL_GATEWAY_EXPOSED
                 .alert(
                         Severity.CRITICAL,
