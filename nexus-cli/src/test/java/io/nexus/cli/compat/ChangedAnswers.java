@@ -69,7 +69,8 @@ final class ChangedAnswers {
      * generation, so the lease that the same table creates for gil, the last one of the list, gets the next.
      */
     static boolean isSkippedGeneration(String difference) {
-        return difference.startsWith(SYNCED_LEASES) && difference.matches(".*allocations\\[[67]]\\.epoch was 1 and is 5");
+        return difference.startsWith(SYNCED_LEASES)
+                && difference.matches(".*allocations\\[[67]]\\.epoch was 1 and is 5");
     }
 
     private static boolean concernsNewcomer(String request) {

@@ -104,7 +104,8 @@ class ReleasedDataTest {
             node.caller().requireCommand("nexus import --apply", release.export());
             // An import creates new pools, and from level 6 on a new pool's segment depends on the pools that exist.
             assertThat(Answers.differences(node.caller(), release.answers("export")))
-                    .allMatch(difference -> difference.contains("].segment was ") || ChangedAnswers.isSkippedGeneration(difference));
+                    .allMatch(difference ->
+                            difference.contains("].segment was ") || ChangedAnswers.isSkippedGeneration(difference));
             node.caller().require("nexus verify");
         }
     }

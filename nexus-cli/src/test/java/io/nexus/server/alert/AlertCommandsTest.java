@@ -299,7 +299,9 @@ final class AlertCommandsTest {
         alerts.add(CollisionAlerts.alert(POOL, new CollisionRow(5, "ann", "bob", 1), true));
         alerts.add(CollisionAlerts.count("-homes", 1));
         alerts.add(HeldGatewayAlerts.alert(
-                POOL.spec(), POOL.spec(), AddressText.parseAddressOrPrefix("10.0.0.10").get()));
+                POOL.spec(),
+                POOL.spec(),
+                AddressText.parseAddressOrPrefix("10.0.0.10").get()));
         nexus.ok("nexus key create portal --role=reader --expires=1d");
         Credential key = new Credential(
                 "portal", Credential.Kind.API_KEY, List.of(), Role.READER, Credential.Limits.NONE, 0, 1, 2, 0);

@@ -1,9 +1,9 @@
 package io.nexus.statemachine.allocator.lease;
 
-import io.nexus.statemachine.allocator.state.LeaseClaims;
 import io.nexus.statemachine.allocator.index.BngIndex;
 import io.nexus.statemachine.allocator.session.ClaimLiveness;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
+import io.nexus.statemachine.allocator.state.LeaseClaims;
 import io.nexus.statemachine.allocator.state.ReleasePolicy;
 import io.nexus.statemachine.allocator.state.UnitState;
 import io.nexus.statemachine.model.AccountingSession;
