@@ -203,8 +203,10 @@ final class HttpConnectorTest {
             }
             assertThat(sockets.get(0).getInputStream().read()).isEqualTo(-1);
             assertThat(exchange(sockets.get(sockets.size() - 1), REQUEST)).startsWith("HTTP/1.1 200");
+            // An end point that is closing at this moment is still listed, and its address is null.
             assertThat(connector.getConnectedEndPoints())
-                    .anyMatch(open -> open.getRemoteSocketAddress().equals(stream.getLocalSocketAddress()));
+                    .extracting(EndPoint::getRemoteSocketAddress)
+                    .contains(stream.getLocalSocketAddress());
         } finally {
             for (Socket socket : sockets) {
                 socket.close();
