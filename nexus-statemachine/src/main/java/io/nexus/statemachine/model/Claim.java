@@ -91,6 +91,12 @@ public record Claim(
     /** A pool adopts a generation that a BNG states only if it is below this one, so that a faulty BNG cannot use up the pool's generations. */
     public static final int STATED_GENERATION_MAX = 1 << 30;
 
+    /**
+     * The same limit for a generation that no lost grant explains. It is lower, because a pool whose own generations have passed
+     * {@link #STATED_GENERATION_MAX} recognizes no lost grant.
+     */
+    public static final int UNEXPLAINED_GENERATION_MAX = 1 << 29;
+
     /** The order is part of the durable format. */
     public enum State {
         /** The BNG has an offer, and uses the address only after it has confirmed that. */

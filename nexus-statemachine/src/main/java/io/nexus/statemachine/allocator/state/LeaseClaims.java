@@ -202,7 +202,7 @@ public record LeaseClaims(BatchTransaction transaction) {
         int known = highestGeneration(claim);
         return transaction.rules().exceedsClaimedGenerations()
                 && known > leaseGeneration
-                && known < Claim.STATED_GENERATION_MAX;
+                && known < Claim.UNEXPLAINED_GENERATION_MAX;
     }
 
     /** An offer or a renewal can leave the last generation of a claim below its first one. */

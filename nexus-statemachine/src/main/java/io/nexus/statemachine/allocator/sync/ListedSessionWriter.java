@@ -209,7 +209,7 @@ final class ListedSessionWriter {
 
     /** Keeps a new lease from getting a generation below that of its session, which an earlier pool of the address may have issued. */
     private void coverListedGeneration() {
-        if (transaction.rules().exceedsClaimedGenerations() && generation < Claim.STATED_GENERATION_MAX) {
+        if (transaction.rules().exceedsClaimedGenerations() && generation < Claim.UNEXPLAINED_GENERATION_MAX) {
             pool.raiseFloor(CausalLength.afterAdd(generation));
         }
     }

@@ -66,6 +66,26 @@ final class UnreachedGenerationTest {
         assertThat(bng.allocate("ann").generation() > LISTED).isEqualTo(level == FeatureLevel.LEVEL_6);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {Claim.UNEXPLAINED_GENERATION_MAX - 1, Claim.STATED_GENERATION_MAX - 1})
+    void wrongGenerationOfAnotherSubscriber_hidesNoLostMove(int wrong) {
+        ClaimSegment pool = new ClaimSegment(FeatureLevel.LEVEL_6);
+        TestBng faulty = pool.bng("bng-3");
+        faulty.list(faulty.inUse("eve", ClaimSegment.address(3), wrong));
+        TestBng earlier = pool.bng("bng-1");
+        earlier.release(earlier.allocate("bob"));
+        Allocation stale = earlier.allocate("ann");
+        pool.segment.pass(10);
+        TestBng later = pool.bng("bng-2");
+        Reclaim moved = later.inUse("ann", stale.prefix(), stale.generation() + 2);
+        pool.loseWrites();
+
+        later.list(moved);
+        earlier.send(earlier.inUse(stale));
+
+        assertThat(later.list(moved).endings()).isEmpty();
+    }
+
     @Test
     void implausibleGeneration_usesUpNoneOfThePool() {
         ClaimSegment pool = new ClaimSegment(FeatureLevel.LEVEL_6);
