@@ -36,8 +36,21 @@ final class ClaimReleaseScenarios {
                         Scenario.logs("release-with-other-key", ClaimReleaseScenarios::withOtherKey),
                         Scenario.logs("release-through-group", ClaimReleaseScenarios::throughGroup),
                         Scenario.logs("release-to-successor", ClaimReleaseScenarios::toSuccessor),
+                        Scenario.logs("release-by-billing", ClaimReleaseScenarios::byBilling),
                         Scenario.logs("release-suspect-address", ClaimReleaseScenarios::suspectAddress))
                 .flatMap(Function.identity());
+    }
+
+    /** Billing states the generation that it got before its subscriber's sessions. */
+    private static void byBilling(Scenario s) {
+        ScenarioPool pool = ScenarioPool.open(s);
+        ApiSession session = pool.renewingSession();
+        ApiSession billing = session.at("");
+        s.oneStepOf(billing::allocate, () -> pool.radiusSession().logIn());
+        session.allocate().release();
+        s.maybeOneOf(session::allocate, () -> LeaseChanges.moveToRadius(pool), session::renew);
+        billing.generation = s.oneOf(List.of(billing.generation, 50));
+        billing.release();
     }
 
     /** A release with the role {@code bng} may have another scope than the BNG, whose key may be bound to its id. */

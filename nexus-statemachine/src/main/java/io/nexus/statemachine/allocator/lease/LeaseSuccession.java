@@ -41,15 +41,18 @@ public record LeaseSuccession(BatchTransaction transaction) {
             return false;
         }
         LeaseClaims claims = transaction.claims();
-        claims.write(lease, rest, leavesOnlyOffers(row, lease, rest) ? claims.nextGeneration(lease) : row.generation());
+        boolean endsGeneration = isOwner && outlivesItsSessions(row, lease.row(), rest);
+        claims.write(lease, rest, endsGeneration ? claims.nextGeneration(lease) : row.generation());
         return true;
     }
 
-    /** True if the last session of the lease's generation has provably ended, and only another BNG's offer keeps the lease. */
-    private boolean leavesOnlyOffers(AllocationRow before, UnitState lease, Claims rest) {
+    /** True if the last session of the lease's generation has provably ended, and no session on the API has taken the lease. */
+    private boolean outlivesItsSessions(AllocationRow before, AllocationRow after, Claims rest) {
+        boolean hasSession = !after.stage().isOffer()
+                && rest.has(claim -> claim.isAt(after.attachment().gateway()) && claim.isHolders(State.ACTIVE));
         return transaction.rules().endsGenerationWithItsSessions()
                 && !before.stage().isOffer()
-                && lease.row().stage().isOffer()
+                && !hasSession
                 && !rest.has(claim -> !claim.isHolders(State.OFFERED) && claim.mayKnow(before.generation()));
     }
 

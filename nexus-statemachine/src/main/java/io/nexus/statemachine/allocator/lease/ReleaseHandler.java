@@ -150,6 +150,14 @@ public final class ReleaseHandler {
         }
     }
 
+    /** True for billing's lease without a session. Its generation changes after each session, which billing does not learn. */
+    private boolean isIdleAndProvisioned(AllocationRow lease) {
+        return transaction.rules().endsGenerationWithItsSessions()
+                && lease.claims().isProvisioned()
+                && lease.claims().all().isEmpty()
+                && !lease.usage().isInUse(session -> true);
+    }
+
     /** @param suspicionOf returns the suspicion that the release of a lease leaves, or null */
     private Outcome end(
             long commandId,
@@ -186,8 +194,9 @@ public final class ReleaseHandler {
         if (unitState.row().commandId() == commandId) {
             return Rejections.idReused("the allocation");
         }
-        boolean isOtherLease =
-                !(isFromBng && stated != 0) && !transaction.call().matches(unitState, request.generation);
+        boolean isOtherLease = !(isFromBng && stated != 0)
+                && !transaction.call().matches(unitState, request.generation)
+                && !(isIdleAndProvisioned(unitState.row()) && unitState.hasHadGeneration(request.generation));
         ClaimReleases.Result result = isOtherLease || !isExpected.test(unitState.row())
                 ? ClaimReleases.Result.OUTDATED
                 : isFromBng

@@ -53,8 +53,9 @@ public class SegmentRules {
     }
 
     /**
-     * A lease that a release leaves to another BNG's offer gets a new generation, as it would if it had ended. A delayed renewal of
-     * the released session could otherwise pass for a standby's, and take the lease from the next session.
+     * A lease that a release leaves to billing, to a RADIUS session or to another BNG's offer gets a new generation, as it would if it
+     * had ended. A delayed renewal of the released session could otherwise pass for a standby's, and take the lease from the next
+     * session. While nobody uses a provisioned lease, billing can release it with any generation that it has had.
      */
     public boolean endsGenerationWithItsSessions() {
         return true;
