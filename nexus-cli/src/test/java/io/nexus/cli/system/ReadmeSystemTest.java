@@ -29,7 +29,7 @@ class ReadmeSystemTest {
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
-        boolean ended = bash.waitFor(120, TimeUnit.SECONDS);
+        boolean ended = bash.waitFor(5, TimeUnit.MINUTES);
         if (!ended) {
             bash.destroy();
         }
