@@ -1,6 +1,7 @@
 package io.nexus.cli.system.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -209,7 +210,8 @@ class StatefulSetSystemTest {
                 .hasSize(3));
         assertThat(nexus(3, recover)).contains("To recover, add --execute, and --accept-data-loss");
         nexus(3, "segment", "recover", "--execute", "--accept-data-loss");
-        eventually(() -> nexus(3, "pool", "resume", "--all", "--accept-risk"));
+        eventually(
+                () -> assertThatNoException().isThrownBy(() -> nexus(3, "pool", "resume", "--all", "--accept-risk")));
         verify("recovered", 5);
         eventually(() -> {
             JsonNode status = status(0);
