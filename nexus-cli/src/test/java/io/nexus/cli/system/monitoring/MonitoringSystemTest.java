@@ -151,7 +151,12 @@ final class MonitoringSystemTest {
 
         cluster.nodes().get(2).kill();
         eventually(() -> assertThat(activeAlerts())
-                .containsExactly("NexusNodeDown", "NexusPoolExhausted", "NexusPoolNearlyFull", "NexusUnderReplicated"));
+                .containsExactly(
+                        "NexusNodeDown",
+                        "NexusPoolExhausted",
+                        "NexusPoolNearlyFull",
+                        "NexusSessionExpirySuspended",
+                        "NexusUnderReplicated"));
         assertThat(prometheus.query("ALERTS{alertname='NexusNodeDown'}"))
                 .extracting(alert -> alert.at("/metric/instance").asText())
                 .containsExactly(cluster.nodes().get(2).httpAddress());
