@@ -48,6 +48,9 @@ final class AddressUse {
 
     long unprotectedMillis = NEVER;
 
+    /** When a line that looks like this one sent the login that got the address. */
+    long lookalikeLoginMillis = NEVER;
+
     AddressUse(Connection connection, String address, PoolEntry pool) {
         this.connection = connection;
         this.line = connection.line();

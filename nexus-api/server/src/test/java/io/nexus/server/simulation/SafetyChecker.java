@@ -68,10 +68,12 @@ final class SafetyChecker implements Observer {
     }
 
     private void duplicated(AddressUse earlier, Connection later) {
+        boolean isLookalike = lookalikes.areIndistinguishable(later.line(), later.login(), earlier.connection);
+        if (isLookalike) {
+            earlier.lookalikeLoginMillis = later.login().sentMillis();
+        }
         run.finding(Kind.ADDRESS_ON_TWO_LINES, earlier.line, earlier.address)
-                .unless(
-                        Exemption.LOOKALIKE_LINE,
-                        lookalikes.areIndistinguishable(later.line(), later.login(), earlier.connection))
+                .unless(Exemption.LOOKALIKE_LINE, isLookalike)
                 .unless(limits.ofDuplicate(earlier, later))
                 .report(later.line() + " and " + earlier.line + " use " + earlier.address);
         leases.latest(earlier.address).isDisputed = true;

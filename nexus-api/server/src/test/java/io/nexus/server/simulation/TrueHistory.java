@@ -133,6 +133,11 @@ final class TrueHistory implements Observer {
                         ? Exemption.FORGOTTEN_ADDRESS
                         : millis >= use.unprotectedMillis ? use.whyUnprotected : null;
             }
+            if (exemption == null
+                    && millis >= use.lookalikeLoginMillis
+                    && answer.entries().stream().anyMatch(entry -> hasLoginName(entry, use))) {
+                exemption = Exemption.LOOKALIKE_LINE; // the history has the other line's MAC address
+            }
             report(Kind.HISTORY_WRONG, exemption, use, millis, names);
         } else if (!isNamed) {
             run.trace().reached(Scenario.HISTORY_ONLY_WARNS);
