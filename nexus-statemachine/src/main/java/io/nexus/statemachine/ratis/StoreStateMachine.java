@@ -109,7 +109,8 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
         return pulling() || !applier.incarnationStarted();
     }
 
-    private boolean pulling() {
+    /** Returns true while the replica waits for rows from another node. Does not block. */
+    public boolean pulling() {
         return paused || catchUp.pending();
     }
 

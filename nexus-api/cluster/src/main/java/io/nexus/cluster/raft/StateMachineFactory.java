@@ -31,10 +31,11 @@ public interface StateMachineFactory {
     interface Machine {
         StateMachine ratis();
 
-        /**
-         * Returns true while the replica fetches a snapshot of the segment from another node. It must not serve then.
-         */
+        /** Returns true while the replica must not serve, because it is {@link #pulling} or its incarnation has not begun. */
         boolean installing();
+
+        /** Returns true while the replica fetches a snapshot of the segment from another node. */
+        boolean pulling();
 
         /** See {@link io.nexus.statemachine.engine.Engine#due}. */
         List<Command> dueCommands(long nowMillis, int limit, ExpiryLimits limits);

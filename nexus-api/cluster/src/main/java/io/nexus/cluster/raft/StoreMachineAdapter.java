@@ -21,6 +21,11 @@ record StoreMachineAdapter(StoreStateMachine machine) implements StateMachineFac
     }
 
     @Override
+    public boolean pulling() {
+        return machine.pulling();
+    }
+
+    @Override
     public List<Command> dueCommands(long nowMillis, int limit, ExpiryLimits limits) {
         return machine.engine().due(nowMillis, limit, limits);
     }

@@ -144,6 +144,11 @@ public final class TestNode implements Peers, AutoCloseable {
         }
 
         @Override
+        public boolean pulling() {
+            return pretended.getAsBoolean() || machine.pulling();
+        }
+
+        @Override
         public List<Command> dueCommands(long nowMillis, int limit, ExpiryLimits limits) {
             return machine.dueCommands(nowMillis, limit, limits);
         }

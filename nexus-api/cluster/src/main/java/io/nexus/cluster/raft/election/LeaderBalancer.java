@@ -156,10 +156,11 @@ public final class LeaderBalancer {
 
     /**
      * Gives up leadership while this replica is still fetching the segment's rows. Such a replica can win an election
-     * because its log is up to date, but it cannot serve the segment.
+     * because its log is up to date, but it cannot serve the segment. A leader that only lacks the first entry of a
+     * recovered segment stays, because its successor would have to propose the same entry.
      */
     private void transferIfInstalling(HostedGroup group, long nowNanos) {
-        if (!group.isLeader() || !group.machine().installing()) {
+        if (!group.isLeader() || !group.machine().pulling()) {
             installingSinceNanos.remove(group.segment());
             return;
         }

@@ -33,10 +33,15 @@ public final class RecoveryGroupAccess {
         return group == null ? -1 : group.lastLogIndex();
     }
 
-    /** Returns whether this node leads the segment's Raft group, even if it cannot serve yet. */
-    public boolean leads(int segment) {
+    /**
+     * Returns whether this node leads the segment's Raft group and has committed an entry of its term, even if it cannot
+     * serve yet. Before that commit, Ratis refuses every proposal.
+     */
+    public boolean acceptsProposals(int segment) {
         HostedGroup group = groups.hosted(segment);
-        return group != null && group.stopReason() == null && group.isLeader();
+        return group != null
+                && group.stopReason() == null
+                && group.division().getInfo().isLeaderReady();
     }
 
     /**

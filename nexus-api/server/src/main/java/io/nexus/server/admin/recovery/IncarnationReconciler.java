@@ -248,7 +248,7 @@ public final class IncarnationReconciler implements AutoCloseable {
         Incarnation known = context.incarnations().of(segment);
         if (known == null
                 || context.logs().incarnation(segment) != known.number()
-                || !context.logs().leads(segment)) {
+                || !context.logs().acceptsProposals(segment)) {
             return;
         }
         Position position = context.store().segment(segment).position();
