@@ -326,10 +326,10 @@ final class RunningNode implements AutoCloseable {
                 .<Runnable>map(group -> group.machine()::preload)
                 .toList());
         var unused = membership.start().whenComplete((done, failure) -> {
-            if (failure != null) {
-                fatal.fatal("The node could not create its Raft groups.", failure);
-            } else {
+            if (failure == null) {
                 rebalancer.start();
+            } else if (!stopping) {
+                fatal.fatal("The node could not create its Raft groups.", failure);
             }
         });
     }
