@@ -9,10 +9,13 @@ import java.util.concurrent.CompletableFuture;
  * may fail even though the change took effect, so every operation is idempotent and can be retried.
  */
 public interface RaftGroupControl {
-    /** Bootstraps the Raft group with its initial voting replicas. Each of those nodes makes the same call. */
+    /** Bootstraps the segment's first Raft group with its initial voting replicas. Each of those nodes makes the same call. */
     CompletableFuture<Void> createGroup(int segment, List<NodeEntry> members);
 
-    /** Starts an empty replica that waits for the leader to add it. Until then it cannot vote or start an election. */
+    /**
+     * Starts an empty replica that waits for the leader to add it. Until then it cannot vote or start an election. An
+     * initial member of an added or recovered segment bootstraps that segment's Raft group instead.
+     */
     CompletableFuture<Void> createEmpty(int segment);
 
     /** Replaces a voting replica with one on another node, which must have called {@link #createEmpty}. Leader only. */

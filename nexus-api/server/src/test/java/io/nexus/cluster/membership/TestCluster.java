@@ -102,7 +102,7 @@ public final class TestCluster implements AutoCloseable {
     public void foundGroup(int segment) throws Exception {
         List<NodeEntry> members = members(segment);
         for (NodeEntry member : members) {
-            node(member.nodeId()).groups().createGroup(segment, members).get(60, TimeUnit.SECONDS);
+            node(member.nodeId()).groups().createGroup(segment, 1, members).get(60, TimeUnit.SECONDS);
         }
     }
 

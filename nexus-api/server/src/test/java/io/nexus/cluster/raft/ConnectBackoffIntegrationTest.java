@@ -36,7 +36,7 @@ class ConnectBackoffIntegrationTest {
             try (ServerSocket brokenPeer = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
                 brokenPeer.setSoTimeout(ACCEPT_TIMEOUT_MILLIS);
                 TestNode candidate = cluster.node("a").start();
-                candidate.groups().createGroup(0, cluster.members(0)).get(60, TimeUnit.SECONDS);
+                candidate.groups().createGroup(0, 1, cluster.members(0)).get(60, TimeUnit.SECONDS);
 
                 for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
                     assertThatCode(() -> brokenPeer.accept().close())

@@ -249,7 +249,7 @@ class DiskFaultIntegrationTest {
     void newReplicaWithRows_isFlaggedUntilItsLogHasReachedThem() throws Exception {
         TestNode added = cluster.add("d");
         cluster.copy(added, 0, 0, added.rows(0));
-        added.groups().createEmpty(0).get(60, TimeUnit.SECONDS);
+        added.groups().createEmpty(0, 1).get(60, TimeUnit.SECONDS);
         assertThat(StoreAheadFlag.isSet(group(added))).isTrue();
 
         leader.groups().addMember(0, added.entry()).get(60, TimeUnit.SECONDS);

@@ -4,6 +4,7 @@ import io.nexus.cluster.common.concurrent.Threads;
 import io.nexus.cluster.raft.HostedGroup;
 import io.nexus.cluster.raft.log.RaftGroupDirectory;
 import io.nexus.statemachine.model.NodeEntry;
+import io.nexus.statemachine.ratis.GroupIds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -62,10 +63,11 @@ final class GroupAdmin implements AutoCloseable {
      *
      * @param beforeClose called before a half-created replica is closed and started again
      */
-    CompletableFuture<Void> bootstrap(int segment, List<NodeEntry> members, Runnable beforeClose) {
-        RaftGroup group = RaftGroup.valueOf(
-                id(segment), members.stream().map(GroupAdmin::peer).toList());
+    CompletableFuture<Void> bootstrap(RaftGroupId id, List<NodeEntry> members, Runnable beforeClose) {
+        RaftGroup group =
+                RaftGroup.valueOf(id, members.stream().map(GroupAdmin::peer).toList());
         return onThread(() -> {
+            requireNoOtherIncarnation(id);
             boolean running = isRunning(group.getGroupId());
             boolean hasMembers = running && hasMembers(group.getGroupId());
             if (running && !hasMembers) {
@@ -87,12 +89,22 @@ final class GroupAdmin implements AutoCloseable {
     }
 
     /** Starts a replica with an empty configuration, unless the Raft group is already running. */
-    CompletableFuture<Void> createEmpty(int segment) {
+    CompletableFuture<Void> createEmpty(RaftGroupId id) {
         return onThread(() -> {
-            if (!isRunning(id(segment))) {
-                add(RaftGroup.valueOf(id(segment)), !Files.exists(directory.of(id(segment))));
+            requireNoOtherIncarnation(id);
+            if (!isRunning(id)) {
+                add(RaftGroup.valueOf(id), !Files.exists(directory.of(id)));
             }
         });
+    }
+
+    /** Two Raft groups of one segment would write to the same rows. */
+    private void requireNoOtherIncarnation(RaftGroupId id) throws IOException {
+        RaftGroupId current = id(GroupIds.segment(id));
+        if (!current.equals(id) && isRunning(current)) {
+            throw new IOException("incarnation " + GroupIds.incarnation(current) + " of segment " + GroupIds.segment(id)
+                    + " is still running on this node");
+        }
     }
 
     /** Starts a closed replica again from its directory. The caller runs {@link #onThread}. */

@@ -4,7 +4,6 @@ import io.nexus.cluster.peer.Peers;
 import io.nexus.cluster.peer.tls.PeerTls;
 import io.nexus.cluster.raft.HostedGroup;
 import io.nexus.cluster.raft.LeaderHints;
-import io.nexus.cluster.raft.RaftGroupControl;
 import io.nexus.cluster.raft.RaftGroupView;
 import io.nexus.cluster.raft.RaftSetup;
 import io.nexus.cluster.raft.StateMachineFactory;
@@ -71,7 +70,7 @@ import org.slf4j.LoggerFactory;
  * their futures complete on that thread or on a Ratis thread. A future that fails carries the exception from Ratis. The
  * change may have taken effect anyway, so all changes are idempotent and can be retried.
  */
-public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoCloseable {
+public final class RatisGroups implements RaftGroupView, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RatisGroups.class);
 
     private final RaftSetup setup;
@@ -286,31 +285,33 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
 
     /* --------------- changes --------------- */
 
-    @Override
-    public CompletableFuture<Void> createGroup(int segment, List<NodeEntry> members) {
-        return admin().bootstrap(segment, members, () -> unregister(segment)).thenRun(() -> register(id(segment)));
+    /**
+     * Bootstraps a Raft group, and fails if another incarnation of the segment runs on this node. The caller names the
+     * incarnation, because a recovery may decide a new one, with other members, at any time.
+     */
+    public CompletableFuture<Void> createGroup(int segment, int incarnation, List<NodeEntry> members) {
+        RaftGroupId id = GroupIds.of(setup.clusterId(), segment, incarnation);
+        return admin().bootstrap(id, members, () -> unregister(segment)).thenRun(() -> register(id));
     }
 
-    @Override
-    public CompletableFuture<Void> createEmpty(int segment) {
-        return admin().createEmpty(segment).thenRun(() -> register(id(segment)));
+    /** Like {@link #createGroup}, but the replica has no configuration until a leader adds it. */
+    public CompletableFuture<Void> createEmpty(int segment, int incarnation) {
+        RaftGroupId id = GroupIds.of(setup.clusterId(), segment, incarnation);
+        return admin().createEmpty(id).thenRun(() -> register(id));
     }
 
     /**
      * Fails if the replica to replace is the only one. It also fails if that replica is on this node; leadership is
      * then transferred, and the caller must retry on the new leader.
      */
-    @Override
     public CompletableFuture<Void> replaceMember(int segment, String oldNodeId, NodeEntry replacement) {
         return onHosted(segment, group -> admin().replace(group, oldNodeId, replacement));
     }
 
-    @Override
     public CompletableFuture<Void> addMember(int segment, NodeEntry node) {
         return onHosted(segment, group -> admin().add(group, node));
     }
 
-    @Override
     public CompletableFuture<Void> removeMember(int segment, String nodeId) {
         return onHosted(segment, group -> admin().removeMember(group, nodeId));
     }
@@ -347,12 +348,10 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
                 : change.apply(group);
     }
 
-    @Override
     public CompletableFuture<Void> removeGroup(int segment) {
         return admin().remove(segment, () -> unregister(segment));
     }
 
-    @Override
     public CompletableFuture<Void> transferLeadership(int segment, String nodeId) {
         return admin().transfer(segment, nodeId, GroupAdmin.TRANSFER_TIMEOUT_MILLIS);
     }

@@ -120,10 +120,10 @@ final class GroupSwitch {
      * Installs the staged copy, if this node has one. Runs while the segment has no writer, before the new Raft group
      * is created.
      */
-    void installStagedCopy(int segment) {
+    void installStagedCopy(int segment, int incarnation) {
         Incarnation decided = context.incarnations().of(segment);
         try {
-            if (decided != null) {
+            if (decided != null && decided.number() == incarnation) {
                 staged.install(decided, context.store().segment(segment), context.listener());
             }
         } catch (IOException e) {

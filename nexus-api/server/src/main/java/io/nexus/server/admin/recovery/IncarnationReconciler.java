@@ -77,8 +77,8 @@ public final class IncarnationReconciler implements AutoCloseable {
     }
 
     /** Installs the rows from which a rebuilt segment starts, if they are staged here. The segment has no writer. */
-    public CompletableFuture<Void> beforeGroupIsCreated(int segment) {
-        return CompletableFuture.runAsync(() -> groupSwitch.installStagedCopy(segment), executor);
+    public CompletableFuture<Void> beforeGroupIsCreated(int segment, int incarnation) {
+        return CompletableFuture.runAsync(() -> groupSwitch.installStagedCopy(segment, incarnation), executor);
     }
 
     /** Runs the removal of a Raft group. If a recovery replaced the group, the entries of its log are not lost. */
@@ -88,7 +88,8 @@ public final class IncarnationReconciler implements AutoCloseable {
                 .thenRunAsync(() -> groupSwitch.saveRetiredTails(segment), executor);
     }
 
-    private int newestIncarnation(int segment) {
+    /** Returns the newest incarnation that is decided, or of which a peer has reported a replica. */
+    public int newestIncarnation(int segment) {
         return Math.max(context.incarnations().number(segment), newestPeerIncarnation(segment));
     }
 
@@ -147,23 +148,26 @@ public final class IncarnationReconciler implements AutoCloseable {
         if (hosted > 0 && hosted < newestIncarnation(segment)) {
             return () -> context.control().removeGroup(segment);
         }
-        if (known == null && hosted == 1 && shouldBootstrap(segment)) {
-            return repeatBootstrap(segment);
+        if (hosted == decided
+                && context.groups().group(segment).members().isEmpty()
+                && initialMembers(segment, known) != null) {
+            // A crash has interrupted the bootstrap before the configuration was on disk.
+            return () -> context.control().createEmpty(segment);
         }
-        if (known == null || context.files().isGroupCreated(segment, decided)) {
+        if (known == null
+                || decided < newestIncarnation(segment)
+                || context.files().isGroupCreated(segment, decided)) {
             return null;
         }
         if (hosted == decided) {
             context.files().markGroupCreated(segment, decided);
             return null;
         }
-        List<NodeEntry> initialMembers = initialMembers(segment);
-        if (initialMembers != null) {
-            return () -> recordAfter(segment, decided, context.control().createGroup(segment, initialMembers));
-        }
         boolean assigned = topology.current().voters(segment).contains(context.selfId())
                 && (segment != 0 || context.incarnations().assignsMetaReplica(decided, context.selfId()));
-        return assigned ? () -> recordAfter(segment, decided, context.control().createEmpty(segment)) : null;
+        return assigned || initialMembers(segment, known) != null
+                ? () -> context.control().createEmpty(segment)
+                : null;
     }
 
     /** True once the first Raft group of an added segment has committed its first entry, which holds its configuration, or has another leader. */
@@ -178,21 +182,22 @@ public final class IncarnationReconciler implements AutoCloseable {
     }
 
     /**
-     * Returns an operation that repeats the bootstrap if a restart left the Raft group without a configuration;
-     * otherwise null.
+     * The replica that this node would create for a segment. Both values come from the same recovery decision.
+     *
+     * @param initialMembers the configuration to bootstrap, or null if the replica must wait for a leader to add it
      */
-    private @Nullable Supplier<CompletableFuture<Void>> repeatBootstrap(int segment) {
-        List<NodeEntry> initialMembers = initialMembers(segment);
-        boolean isEmpty = context.groups().group(segment).members().isEmpty();
-        return isEmpty && initialMembers != null ? () -> context.control().createGroup(segment, initialMembers) : null;
+    public record NewReplica(int incarnation, @Nullable List<NodeEntry> initialMembers) {}
+
+    public NewReplica newReplica(int segment) {
+        Incarnation known = context.incarnations().of(segment);
+        return new NewReplica(known == null ? 1 : known.number(), initialMembers(segment, known));
     }
 
     /**
      * Returns the initial configuration of the segment's Raft group, if this node belongs to it and has not created its
      * member yet. Otherwise returns null, and the node can join the group only through a membership change.
      */
-    public @Nullable List<NodeEntry> initialMembers(int segment) {
-        Incarnation known = context.incarnations().of(segment);
+    private @Nullable List<NodeEntry> initialMembers(int segment, @Nullable Incarnation known) {
         if (known == null && shouldBootstrap(segment)) {
             return entries(context.incarnations().founders(segment));
         }
@@ -223,16 +228,9 @@ public final class IncarnationReconciler implements AutoCloseable {
                 && context.incarnations().founders(segment).contains(context.selfId());
     }
 
-    /** Records that the Raft group was created with the members from {@link #initialMembers}. Blocks on disk. */
-    public void recordGroupCreated(int segment) {
-        Incarnation known = context.incarnations().of(segment);
-        if (known != null) {
-            context.files().markGroupCreated(segment, known.number());
-        }
-    }
-
-    private CompletableFuture<Void> recordAfter(int segment, int incarnation, CompletableFuture<Void> creation) {
-        return creation.thenRunAsync(() -> context.files().markGroupCreated(segment, incarnation), executor);
+    /** Durably records that this node has created its member of the incarnation. */
+    public CompletableFuture<Void> afterGroupIsCreated(int segment, int incarnation) {
+        return CompletableFuture.runAsync(() -> context.files().markGroupCreated(segment, incarnation), executor);
     }
 
     private int newestPeerIncarnation(int segment) {

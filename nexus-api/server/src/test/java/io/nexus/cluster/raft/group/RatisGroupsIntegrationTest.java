@@ -83,7 +83,10 @@ class RatisGroupsIntegrationTest {
         try (TestCluster cluster = cluster(1)) {
             for (String name : List.of("a", "b")) { // one after the other: none finds a majority
                 cluster.node(name).start();
-                cluster.node(name).groups().createGroup(0, cluster.members(0)).get(30, TimeUnit.SECONDS);
+                cluster.node(name)
+                        .groups()
+                        .createGroup(0, 1, cluster.members(0))
+                        .get(30, TimeUnit.SECONDS);
                 cluster.node(name).kill();
             }
             cluster.node("a").start();
@@ -99,7 +102,7 @@ class RatisGroupsIntegrationTest {
             for (TestNode node : cluster.nodes()) {
                 node.start();
             }
-            cluster.node("a").groups().createGroup(0, cluster.members(0)).get(30, TimeUnit.SECONDS);
+            cluster.node("a").groups().createGroup(0, 1, cluster.members(0)).get(30, TimeUnit.SECONDS);
             Path group = cluster.node("a").groups().directory(0);
             cluster.node("a").kill();
             Files.delete(RaftMeta.pathIn(group).resolveSibling("raft-meta.conf"));
@@ -155,8 +158,8 @@ class RatisGroupsIntegrationTest {
             dead.close();
 
             TestNode fresh = cluster.add("d");
-            fresh.groups().createEmpty(0).get(30, TimeUnit.SECONDS);
-            fresh.groups().createEmpty(0).get(30, TimeUnit.SECONDS);
+            fresh.groups().createEmpty(0, 1).get(30, TimeUnit.SECONDS);
+            fresh.groups().createEmpty(0, 1).get(30, TimeUnit.SECONDS);
             owner.groups().replaceMember(0, dead.id(), fresh.entry()).get(60, TimeUnit.SECONDS);
             owner.groups().replaceMember(0, dead.id(), fresh.entry()).get(60, TimeUnit.SECONDS);
 
@@ -174,7 +177,7 @@ class RatisGroupsIntegrationTest {
             TestNode other = cluster.others(owner).get(0);
             owner.decide(0, 1, 3);
             TestNode fresh = cluster.add("c");
-            fresh.groups().createEmpty(0).get(30, TimeUnit.SECONDS);
+            fresh.groups().createEmpty(0, 1).get(30, TimeUnit.SECONDS);
 
             owner.groups().replaceMember(0, other.id(), fresh.entry()).get(60, TimeUnit.SECONDS);
 
