@@ -72,7 +72,14 @@ final class WriterHandoff implements RaftGroupControl {
                                 .get()
                                 .beforeGroupIsCreated(segment, incarnation)
                                 .thenCompose(prepared -> groups.createGroup(segment, incarnation, members)))
-                .thenCompose(created -> reconciler.get().afterGroupIsCreated(segment, incarnation));
+                .thenCompose(created -> reconciler.get().afterGroupIsCreated(segment, incarnation))
+                .exceptionallyCompose(failure -> followAfter(failure, segment));
+    }
+
+    /** Returns the segment to the feed, because the node may lose its assignment before a retry succeeds. */
+    private CompletableFuture<Void> followAfter(Throwable failure, int segment) {
+        CompletableFuture<Void> failed = CompletableFuture.failedFuture(failure);
+        return groups.mayWrite(segment) ? failed : feed.get().follow(segment).thenCompose(followed -> failed);
     }
 
     @Override

@@ -36,6 +36,7 @@ import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.stream.StreamSupport;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -230,6 +231,13 @@ public final class RatisGroups implements RaftGroupView, AutoCloseable {
         return group != null && newest != null && newest.id.equals(id) && newest.machine == group.machine()
                 ? group
                 : null;
+    }
+
+    /** Returns whether a Raft group may write the segment's rows, even one whose creation has failed halfway. */
+    public boolean mayWrite(int segment) {
+        return hosted.containsKey(segment)
+                || StreamSupport.stream(server().getGroupIds().spliterator(), false)
+                        .anyMatch(id -> GroupIds.segment(id) == segment);
     }
 
     public Collection<HostedGroup> hosted() {

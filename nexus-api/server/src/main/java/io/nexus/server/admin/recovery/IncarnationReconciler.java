@@ -127,6 +127,8 @@ public final class IncarnationReconciler implements AutoCloseable {
                 .boxed()
                 .toList();
         topology.current().segments().filter(this::isBootstrapped).forEach(context.files()::markBootstrapped);
+        // A leader must not wait with its first entry for another segment's change, which may keep failing.
+        topology.current().groups().forEach(this::proposeFirstEntry);
         if (!operationInFlight.isDone() || System.nanoTime() - retryAtNanos < 0) {
             return;
         }
@@ -136,7 +138,6 @@ public final class IncarnationReconciler implements AutoCloseable {
                 run(segment, operation);
                 return;
             }
-            proposeFirstEntry(segment);
             groupSwitch.cleanUp(segment);
         }
     }

@@ -16,6 +16,7 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.Incarnation;
 import java.lang.reflect.Field;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -109,14 +110,73 @@ final class IncarnationSwitchIntegrationTest {
         assertNewGroupServesAfter();
     }
 
+    @Test
+    void failingCreation_delaysNoOtherSegmentsFirstEntry() throws Exception {
+        context.control().removeGroup(1).join();
+        context.control().removeGroup(2).join();
+        pauseReconciler();
+        decide(1, 2);
+        decide(2, 2);
+        createUnformattedDirectory(1);
+        var healthy = context.control().createEmpty(2);
+        resumed.complete(null);
+
+        assertThat(healthy).succeedsWithin(TIMEOUT);
+        await().atMost(TIMEOUT).until(() -> context.groups().group(2).leaderReady());
+        assertThat(context.logs().incarnation(1)).isZero();
+    }
+
+    @Test
+    void failedCreation_returnsTheSegmentToTheFeed() throws Exception {
+        context.control().removeGroup(segment).join();
+        pauseReconciler();
+        decideNewIncarnation();
+        createUnformattedDirectory(segment);
+        var creation = context.control().createEmpty(segment);
+        resumed.complete(null);
+
+        assertThat(creation).failsWithin(TIMEOUT).withThrowableThat().withMessageContaining("NOT_FORMATTED");
+        FeedClient feed = (FeedClient) field(node, "feed");
+        await().atMost(TIMEOUT).until(() -> feed.state(segment) != null);
+    }
+
+    /** The creation fails after the replica has started, unless Ratis is elected first and saves the configuration itself. */
+    @Test
+    void unsavedConfiguration_doesNotBlockTheNextRecovery() throws Exception {
+        context.control().removeGroup(segment).join();
+        pauseReconciler();
+        decideNewIncarnation();
+        Path directory = createUnformattedDirectory(segment);
+        Files.writeString(directory.resolve("raft-meta"), "term=0\nvotedFor=\n");
+        Files.createDirectories(directory.resolve("raft-meta.conf.new/obstacle"));
+        var creation = context.control().createEmpty(segment);
+        resumed.complete(null);
+        await().atMost(TIMEOUT).until(creation::isDone);
+
+        decide(segment, 3);
+
+        assertServes(3);
+    }
+
+    /** Ratis refuses to start a replica in this directory. */
+    private Path createUnformattedDirectory(int broken) throws Exception {
+        Path directory = ((RatisGroups) context.groups()).directory(broken).resolve("current");
+        Files.createDirectories(directory.resolve("obstacle"));
+        return directory;
+    }
+
     private void assertNewGroupServesAfter(CompletableFuture<?>... changes) throws Exception {
         // The feed serves its requests in order, so each creation that has begun is now waiting for the reconciler.
         ((FeedClient) field(node, "feed")).unfollow(segment).join();
         resumed.complete(null);
         assertThat(CompletableFuture.allOf(changes)).succeedsWithin(TIMEOUT);
+        assertServes(2);
+    }
+
+    private void assertServes(int incarnation) {
         await("the new Raft group")
                 .atMost(TIMEOUT)
-                .until(() -> context.logs().incarnation(segment) == 2
+                .until(() -> context.logs().incarnation(segment) == incarnation
                         && context.groups().group(segment).leaderReady());
         assertThat(allocate("bert")).isNotEqualTo(address);
         assertThat(client.lookupBySubscriber("anna", ReadAt.OWNER).join().getAllocationsList())
@@ -135,8 +195,17 @@ final class IncarnationSwitchIntegrationTest {
     }
 
     private void decideNewIncarnation() {
+        decide(segment, 2);
+    }
+
+    private void decide(int segment, int number) {
         Incarnation next = new Incarnation(
-                segment, 2, 77, context.store().segment(segment).position(), List.of(context.selfId()), false);
+                segment,
+                number,
+                10L * segment + number,
+                context.store().segment(segment).position(),
+                List.of(context.selfId()),
+                false);
         Outcome outcome = context.router()
                 .submit(0, next.nonce(), new Command.RecoverSegment(next), System.nanoTime() + TIMEOUT.toNanos())
                 .join()
@@ -144,7 +213,7 @@ final class IncarnationSwitchIntegrationTest {
         assertThat(outcome).isInstanceOf(Outcome.Accepted.class);
         await("the stored decision")
                 .atMost(TIMEOUT)
-                .until(() -> context.incarnations().number(segment) == 2);
+                .until(() -> context.incarnations().number(segment) == number);
     }
 
     private String allocate(String subscriber) {
