@@ -2,7 +2,6 @@ package io.nexus.server.node;
 
 import io.nexus.cluster.raft.RaftGroupControl;
 import io.nexus.cluster.raft.group.RatisGroups;
-import io.nexus.cluster.raft.group.RecoveryGroupAccess;
 import io.nexus.cluster.replication.sink.FeedClient;
 import io.nexus.server.admin.recovery.IncarnationReconciler;
 import io.nexus.server.admin.recovery.IncarnationReconciler.NewReplica;
@@ -60,7 +59,7 @@ final class WriterHandoff implements RaftGroupControl {
     private CompletableFuture<Void> create(int segment, NewReplica replica) {
         int incarnation = replica.incarnation();
         List<NodeEntry> members = replica.initialMembers();
-        if (hostsOtherThan(segment, incarnation)
+        if (runsOtherThan(segment, incarnation)
                 || incarnation < reconciler.get().newestIncarnation(segment)) {
             return CompletableFuture.completedFuture(null);
         }
@@ -79,7 +78,9 @@ final class WriterHandoff implements RaftGroupControl {
     /** Returns the segment to the feed, because the node may lose its assignment before a retry succeeds. */
     private CompletableFuture<Void> followAfter(Throwable failure, int segment) {
         CompletableFuture<Void> failed = CompletableFuture.failedFuture(failure);
-        return groups.mayWrite(segment) ? failed : feed.get().follow(segment).thenCompose(followed -> failed);
+        return groups.runningIncarnation(segment) != 0
+                ? failed
+                : feed.get().follow(segment).thenCompose(followed -> failed);
     }
 
     @Override
@@ -105,10 +106,10 @@ final class WriterHandoff implements RaftGroupControl {
     /** Removes only the incarnation that runs at the time of the call, because an earlier change may create the next one. */
     @Override
     public CompletableFuture<Void> removeGroup(int segment) {
-        int incarnation = hostedIncarnation(segment);
+        int incarnation = groups.runningIncarnation(segment);
         return changeWriter(
                 segment,
-                () -> hostsOtherThan(segment, incarnation)
+                () -> runsOtherThan(segment, incarnation)
                         ? CompletableFuture.completedFuture(null)
                         : reconciler
                                 .get()
@@ -116,13 +117,9 @@ final class WriterHandoff implements RaftGroupControl {
                                 .thenCompose(removed -> feed.get().follow(segment)));
     }
 
-    private boolean hostsOtherThan(int segment, int incarnation) {
-        int hosted = hostedIncarnation(segment);
-        return hosted != 0 && hosted != incarnation;
-    }
-
-    private int hostedIncarnation(int segment) {
-        return new RecoveryGroupAccess(groups).incarnation(segment);
+    private boolean runsOtherThan(int segment, int incarnation) {
+        int running = groups.runningIncarnation(segment);
+        return running != 0 && running != incarnation;
     }
 
     private CompletableFuture<Void> changeWriter(int segment, Supplier<CompletableFuture<Void>> change) {

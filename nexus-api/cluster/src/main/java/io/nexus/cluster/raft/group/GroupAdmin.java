@@ -74,19 +74,13 @@ final class GroupAdmin implements AutoCloseable {
                 // The node crashed after creating the directory and before saving the configuration. The term and vote
                 // in that directory must survive, so only the division is recreated.
                 beforeClose.run();
-                closeDivision(id);
+                expectSuccess(server.groupManagement(GroupManagementRequest.newRemove(
+                        ids.client(), server.getId(), ids.next(), group.getGroupId(), false, false)));
             }
             if (!hasMembers) {
                 add(group, !Files.exists(directory.of(group.getGroupId())));
             }
-            try {
-                directory.saveInitialConfiguration(group);
-            } catch (IOException e) {
-                // The caller does not register a replica that has failed, so nothing else would ever stop it.
-                beforeClose.run();
-                closeDivision(id);
-                throw e;
-            }
+            directory.saveInitialConfiguration(group);
         });
     }
 
@@ -115,14 +109,9 @@ final class GroupAdmin implements AutoCloseable {
 
     /** Starts a closed replica again from its directory. The caller runs {@link #onThread}. */
     void reopen(RaftGroupId group) throws IOException {
-        closeDivision(group);
-        add(RaftGroup.valueOf(group), false);
-    }
-
-    /** Stops a replica and keeps its directory. */
-    private void closeDivision(RaftGroupId group) throws IOException {
         expectSuccess(server.groupManagement(
                 GroupManagementRequest.newRemove(ids.client(), server.getId(), ids.next(), group, false, false)));
+        add(RaftGroup.valueOf(group), false);
     }
 
     private void add(RaftGroup group, boolean format) throws IOException {

@@ -233,11 +233,19 @@ public final class RatisGroups implements RaftGroupView, AutoCloseable {
                 : null;
     }
 
-    /** Returns whether a Raft group may write the segment's rows, even one whose creation has failed halfway. */
-    public boolean mayWrite(int segment) {
-        return hosted.containsKey(segment)
-                || StreamSupport.stream(server().getGroupIds().spliterator(), false)
-                        .anyMatch(id -> GroupIds.segment(id) == segment);
+    /**
+     * Returns the incarnation of the segment's Raft group on this node, or 0 if there is none. A group counts even if it is
+     * not hosted because its creation has failed halfway, since it can still vote and write rows.
+     */
+    public int runningIncarnation(int segment) {
+        HostedGroup group = hosted.get(segment);
+        return group != null
+                ? group.incarnation()
+                : StreamSupport.stream(server().getGroupIds().spliterator(), false)
+                        .filter(id -> GroupIds.segment(id) == segment)
+                        .mapToInt(GroupIds::incarnation)
+                        .findAny()
+                        .orElse(0);
     }
 
     public Collection<HostedGroup> hosted() {

@@ -27,6 +27,11 @@ public final class RecoveryGroupAccess {
         return group == null ? 0 : group.incarnation();
     }
 
+    /** See {@link RatisGroups#runningIncarnation}. */
+    public int runningIncarnation(int segment) {
+        return groups.runningIncarnation(segment);
+    }
+
     /** Returns the index of the last entry in the local log, committed or not; -1 if there is none. */
     public long lastLogIndex(int segment) {
         HostedGroup group = groups.hosted(segment);

@@ -11,6 +11,7 @@ import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.Incarnation;
 import io.nexus.statemachine.model.NodeEntry;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -58,7 +59,7 @@ public final class IncarnationReconciler implements AutoCloseable {
     private CompletableFuture<?> operationInFlight = CompletableFuture.completedFuture(null);
     private volatile long retryAtNanos = System.nanoTime();
     private volatile List<Integer> unsettled = List.of();
-    private long lastProposalNanos = System.nanoTime() - PROPOSAL_INTERVAL_NANOS;
+    private final Map<Integer, Long> nextProposalNanos = new HashMap<>();
 
     public IncarnationReconciler(RecoveryContext context) {
         this.context = context;
@@ -146,7 +147,8 @@ public final class IncarnationReconciler implements AutoCloseable {
         int hosted = context.logs().incarnation(segment);
         Incarnation known = context.incarnations().of(segment);
         int decided = known == null ? 1 : known.number();
-        if (hosted > 0 && hosted < newestIncarnation(segment)) {
+        int running = context.logs().runningIncarnation(segment);
+        if (running > 0 && running < newestIncarnation(segment)) {
             return () -> context.control().removeGroup(segment);
         }
         if (hosted == decided
@@ -252,8 +254,9 @@ public final class IncarnationReconciler implements AutoCloseable {
         }
         Position position = context.store().segment(segment).position();
         boolean begun = position != null && position.incarnation() >= known.number();
-        if (!begun && System.nanoTime() - lastProposalNanos > PROPOSAL_INTERVAL_NANOS) {
-            lastProposalNanos = System.nanoTime();
+        long now = System.nanoTime();
+        if (!begun && now - nextProposalNanos.getOrDefault(segment, now) >= 0) {
+            nextProposalNanos.put(segment, now + PROPOSAL_INTERVAL_NANOS);
             LOG.atInfo()
                     .addKeyValue("segment", segment)
                     .addKeyValue("incarnation", known.number())

@@ -149,11 +149,13 @@ final class IncarnationSwitchIntegrationTest {
         Path directory = createUnformattedDirectory(segment);
         Files.writeString(directory.resolve("raft-meta"), "term=0\nvotedFor=\n");
         Files.createDirectories(directory.resolve("raft-meta.conf.new/obstacle"));
-        var creation = context.control().createEmpty(segment);
-        resumed.complete(null);
+        ((FeedClient) field(node, "feed")).unfollow(segment).join();
+        var creation = ((RatisGroups) context.groups())
+                .createGroup(segment, 2, context.topology().current().nodes());
         await().atMost(TIMEOUT).until(creation::isDone);
 
         decide(segment, 3);
+        resumed.complete(null);
 
         assertServes(3);
     }
