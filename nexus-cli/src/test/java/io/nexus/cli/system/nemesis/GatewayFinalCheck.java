@@ -4,6 +4,7 @@ import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.Outcome;
 import io.nexus.api.client.ReadAt;
 import io.nexus.api.v1.Allocation;
+import io.nexus.api.v1.ExplainRequest;
 import io.nexus.api.v1.LookupResponse;
 import io.nexus.api.v1.Pool;
 import io.nexus.cli.system.nemesis.SyncingBng.Session;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * Checks after the faults that the cluster agrees with the tables of the {@link SyncingBng}s: every running session has its
@@ -51,7 +53,7 @@ final class GatewayFinalCheck {
         }
         if (!Scene.await(limit, () -> fillPool(running))) {
             violations.add("after the faults, logins fail although only " + running.size() + " of " + pool.getSize()
-                    + " addresses are in use");
+                    + " addresses are in use; the others are: " + explainUnused(running));
         }
         // If the full pool grants an address, the history has a duplicate for the checker to find.
         bngs.forEach(bng -> bng.logIn("one-too-many-at-" + bng.id()));
@@ -73,6 +75,19 @@ final class GatewayFinalCheck {
     private static boolean belongsTo(Allocation lease, Session session) {
         return lease.getSubscriberId().equals(session.subscriber())
                 && lease.getGatewayId().equals(session.bng().id());
+    }
+
+    /** The nodes' disks are gone after the run, so the violation has to say what keeps each address from a newcomer. */
+    private List<String> explainUnused(List<Session> running) {
+        String network = pool.getSpec().getCidr().replace("0/28", "");
+        return IntStream.range(0, 16)
+                .mapToObj(host -> network + host)
+                .filter(ip -> running.stream()
+                        .noneMatch(session -> session.lease().allocation().getIp().equals(ip)))
+                .map(ip -> Outcome.of(admin.explain(ExplainRequest.newBuilder().setIp(ip).build())).join())
+                .map(answer -> answer.toString().replace('\n', ' '))
+                .filter(answer -> !answer.contains("EXCLUDED"))
+                .toList();
     }
 
     /** Logs newcomers in at the BNGs in turn. Returns true once there is a session for every address. */
