@@ -30,6 +30,9 @@ public interface RaftGroupControl {
     /** Transfers leadership to another voting replica. Writes wait during the transfer. Leader only. */
     CompletableFuture<Void> transferLeadership(int segment, String nodeId);
 
-    /** Stops this node's replica and deletes its Raft log. The segment's rows stay in the store. */
-    CompletableFuture<Void> removeGroup(int segment);
+    /**
+     * Stops this node's replica and deletes its Raft log. The segment's rows stay in the store. The caller names the
+     * incarnation that it has found obsolete, because a replica of the next one may start at any time, and must stay.
+     */
+    CompletableFuture<Void> removeGroup(int segment, int incarnation);
 }

@@ -41,6 +41,11 @@ public interface RaftGroupView {
             return term & RAFT_TERM_MASK;
         }
 
+        /** Returns the incarnation of a hosted replica, which is a part of its term. */
+        public int incarnation() {
+            return (int) (term >>> Integer.SIZE) + 1;
+        }
+
         /** Returns whether the replica's term may confirm a leader. A missing or stopped replica confirms none. */
         public boolean mayConfirmTerm() {
             return hosted && condition != Condition.STOPPED;

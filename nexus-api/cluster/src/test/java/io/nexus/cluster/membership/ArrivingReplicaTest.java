@@ -141,7 +141,7 @@ final class ArrivingReplicaTest {
         }
 
         @Override
-        public CompletableFuture<Void> removeGroup(int segment) {
+        public CompletableFuture<Void> removeGroup(int segment, int incarnation) {
             return did("remove " + segment);
         }
     }

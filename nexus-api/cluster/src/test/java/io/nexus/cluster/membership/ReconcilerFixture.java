@@ -133,7 +133,7 @@ public abstract class ReconcilerFixture {
         }
 
         @Override
-        public CompletableFuture<Void> removeGroup(int segment) {
+        public CompletableFuture<Void> removeGroup(int segment, int incarnation) {
             done.add("remove " + segment);
             return operation;
         }

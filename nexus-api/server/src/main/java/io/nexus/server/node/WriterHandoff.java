@@ -103,10 +103,8 @@ final class WriterHandoff implements RaftGroupControl {
         return groups.transferLeadership(segment, nodeId);
     }
 
-    /** Removes only the incarnation that runs at the time of the call, because an earlier change may create the next one. */
     @Override
-    public CompletableFuture<Void> removeGroup(int segment) {
-        int incarnation = groups.runningIncarnation(segment);
+    public CompletableFuture<Void> removeGroup(int segment, int incarnation) {
         return changeWriter(
                 segment,
                 () -> runsOtherThan(segment, incarnation)

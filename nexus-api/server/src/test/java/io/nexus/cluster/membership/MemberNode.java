@@ -286,7 +286,7 @@ final class MemberNode {
         }
 
         @Override
-        public CompletableFuture<Void> removeGroup(int segment) {
+        public CompletableFuture<Void> removeGroup(int segment, int incarnation) {
             groups.gone(segment);
             return CompletableFuture.completedFuture(null);
         }

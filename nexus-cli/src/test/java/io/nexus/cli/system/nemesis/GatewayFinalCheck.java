@@ -83,8 +83,11 @@ final class GatewayFinalCheck {
         return IntStream.range(0, 16)
                 .mapToObj(host -> network + host)
                 .filter(ip -> running.stream()
-                        .noneMatch(session -> session.lease().allocation().getIp().equals(ip)))
-                .map(ip -> Outcome.of(admin.explain(ExplainRequest.newBuilder().setIp(ip).build())).join())
+                        .noneMatch(
+                                session -> session.lease().allocation().getIp().equals(ip)))
+                .map(ip -> Outcome.of(admin.explain(
+                                ExplainRequest.newBuilder().setIp(ip).build()))
+                        .join())
                 .map(answer -> answer.toString().replace('\n', ' '))
                 .filter(answer -> !answer.contains("EXCLUDED"))
                 .toList();

@@ -255,11 +255,14 @@ public final class ReplicaReconciler {
         Set<Integer> expected = expectedSegments(snapshot);
         return snapshot.plan()
                 .groups()
-                .filter(segment -> !expected.contains(segment) && hosted(segment) && isExcludedByLeader(segment))
-                .mapToObj(segment -> new ReplicaOperation(
+                .filter(segment -> !expected.contains(segment))
+                .mapToObj(self.groups()::group)
+                .filter(replica -> replica.hosted() && isExcludedByLeader(replica))
+                .map(replica -> new ReplicaOperation(
                         "remove an unassigned replica",
-                        segment,
-                        () -> control.removeGroup(segment).thenRun(() -> forget(segment))))
+                        replica.segment(),
+                        () -> control.removeGroup(replica.segment(), replica.incarnation())
+                                .thenRun(() -> forget(replica.segment()))))
                 .findFirst()
                 .orElse(null);
     }
@@ -283,7 +286,7 @@ public final class ReplicaReconciler {
         boolean obsolete = meta.hosted()
                 && (meta.leaderId() == null || meta.condition() == Condition.STOPPED)
                 && meta.members().contains(self.selfId())
-                && isExcludedByLeader(META_SEGMENT);
+                && isExcludedByLeader(meta);
         long now = self.nanos().getAsLong();
         if (!obsolete) {
             metaObsoleteSinceNanos = now;
@@ -293,17 +296,16 @@ public final class ReplicaReconciler {
                 : new ReplicaOperation(
                         "remove an obsolete replica of the meta group",
                         META_SEGMENT,
-                        () -> control.removeGroup(META_SEGMENT));
+                        () -> control.removeGroup(META_SEGMENT, meta.incarnation()));
     }
 
-    private boolean isExcludedByLeader(int segment) {
-        long term = self.groups().group(segment).term();
+    private boolean isExcludedByLeader(GroupState replica) {
         return heartbeats.failureDetector.reports().stream()
                 .filter(report ->
                         heartbeats.failureDetector.liveness(report.nodeId()).state() == State.UP)
-                .map(report -> report.leaderships().get(segment))
+                .map(report -> report.leaderships().get(replica.segment()))
                 .anyMatch(leadership ->
-                        leadership != null && leadership.term() >= term && !leadership.includesLocalNode());
+                        leadership != null && leadership.term() >= replica.term() && !leadership.includesLocalNode());
     }
 
     private void run(ReplicaOperation operation) {

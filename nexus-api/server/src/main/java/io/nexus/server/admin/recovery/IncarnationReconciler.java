@@ -58,6 +58,9 @@ public final class IncarnationReconciler implements AutoCloseable {
             Threads.named("incarnation-reconciler").scheduler();
     private CompletableFuture<?> operationInFlight = CompletableFuture.completedFuture(null);
     private volatile long retryAtNanos = System.nanoTime();
+    /** Follows the segment whose operation failed last, so that an operation that keeps failing does not starve the others. */
+    private volatile int firstSegment;
+
     private volatile List<Integer> unsettled = List.of();
     private final Map<Integer, Long> nextProposalNanos = new HashMap<>();
 
@@ -133,7 +136,10 @@ public final class IncarnationReconciler implements AutoCloseable {
         if (!operationInFlight.isDone() || System.nanoTime() - retryAtNanos < 0) {
             return;
         }
-        for (int segment = 0; segment < topology.current().groupCount(); segment++) {
+        int groups = topology.current().groupCount();
+        int first = firstSegment;
+        for (int i = 0; i < groups; i++) {
+            int segment = (first + i) % groups;
             Supplier<CompletableFuture<Void>> operation = nextOperation(segment);
             if (operation != null) {
                 run(segment, operation);
@@ -149,7 +155,7 @@ public final class IncarnationReconciler implements AutoCloseable {
         int decided = known == null ? 1 : known.number();
         int running = context.logs().runningIncarnation(segment);
         if (running > 0 && running < newestIncarnation(segment)) {
-            return () -> context.control().removeGroup(segment);
+            return () -> context.control().removeGroup(segment, running);
         }
         if (hosted == decided
                 && context.groups().group(segment).members().isEmpty()
@@ -281,6 +287,7 @@ public final class IncarnationReconciler implements AutoCloseable {
         operationInFlight = started.orTimeout(OPERATION_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .handle((done, failure) -> {
                     if (failure != null) {
+                        firstSegment = segment + 1;
                         retryAtNanos = System.nanoTime() + RETRY_DELAY_NANOS;
                         LOG.atWarn()
                                 .addKeyValue("segment", segment)

@@ -68,7 +68,7 @@ final class IncarnationSwitchIntegrationTest {
     /** A node that has just joined the cluster has an empty replica of the old incarnation. */
     @Test
     void creation_whileTheOldReplicaRuns() throws Exception {
-        context.control().removeGroup(segment).join();
+        context.control().removeGroup(segment, 1).join();
         context.control().createEmpty(segment).join();
         pauseReconciler();
         decideNewIncarnation();
@@ -78,7 +78,7 @@ final class IncarnationSwitchIntegrationTest {
 
     @Test
     void creation_whileTheOldReplicaIsBeingCreated() throws Exception {
-        context.control().removeGroup(segment).join();
+        context.control().removeGroup(segment, 1).join();
         pauseReconciler();
         var old = context.control()
                 .createGroup(segment, context.topology().current().nodes());
@@ -94,15 +94,26 @@ final class IncarnationSwitchIntegrationTest {
         decideNewIncarnation();
 
         assertNewGroupServesAfter(
-                context.control().removeGroup(segment),
+                context.control().removeGroup(segment, 1),
                 context.control().createEmpty(segment),
-                context.control().removeGroup(segment));
+                context.control().removeGroup(segment, 1));
+    }
+
+    /** The thread that has found the old replica obsolete stalls until the new one runs. */
+    @Test
+    void lateRemoval_sparesTheNewReplica() {
+        decideNewIncarnation();
+        await().atMost(TIMEOUT).until(() -> context.files().isGroupCreated(segment, 2));
+
+        context.control().removeGroup(segment, 1).join();
+
+        assertServes(2);
     }
 
     /** A crash during the bootstrap leaves a replica without a configuration. */
     @Test
     void interruptedBootstrap_isRepeated() throws Exception {
-        context.control().removeGroup(segment).join();
+        context.control().removeGroup(segment, 1).join();
         pauseReconciler();
         decideNewIncarnation();
         ((RatisGroups) context.groups()).createEmpty(segment, 2).join();
@@ -111,24 +122,22 @@ final class IncarnationSwitchIntegrationTest {
     }
 
     @Test
-    void failingCreation_delaysNoOtherSegmentsFirstEntry() throws Exception {
-        context.control().removeGroup(1).join();
-        context.control().removeGroup(2).join();
+    void failingCreation_delaysNoOtherSegment() throws Exception {
+        context.control().removeGroup(1, 1).join();
+        context.control().removeGroup(2, 1).join();
         pauseReconciler();
         decide(1, 2);
         decide(2, 2);
         createUnformattedDirectory(1);
-        var healthy = context.control().createEmpty(2);
         resumed.complete(null);
 
-        assertThat(healthy).succeedsWithin(TIMEOUT);
         await().atMost(TIMEOUT).until(() -> context.groups().group(2).leaderReady());
         assertThat(context.logs().incarnation(1)).isZero();
     }
 
     @Test
     void failedCreation_returnsTheSegmentToTheFeed() throws Exception {
-        context.control().removeGroup(segment).join();
+        context.control().removeGroup(segment, 1).join();
         pauseReconciler();
         decideNewIncarnation();
         createUnformattedDirectory(segment);
@@ -143,7 +152,7 @@ final class IncarnationSwitchIntegrationTest {
     /** The creation fails after the replica has started, unless Ratis is elected first and saves the configuration itself. */
     @Test
     void unsavedConfiguration_doesNotBlockTheNextRecovery() throws Exception {
-        context.control().removeGroup(segment).join();
+        context.control().removeGroup(segment, 1).join();
         pauseReconciler();
         decideNewIncarnation();
         Path directory = createUnformattedDirectory(segment);
