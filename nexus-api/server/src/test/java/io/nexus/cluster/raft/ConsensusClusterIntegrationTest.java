@@ -98,8 +98,14 @@ class ConsensusClusterIntegrationTest {
             for (int i = 10; i < 60; i++) {
                 answers.add(minority.submit(0, i, time));
             }
-            for (CompletableFuture<CommandResult> answer : answers) {
-                assertThat(reason(answer)).isIn(Reason.NO_LEADER, Reason.OUTCOME_UNKNOWN);
+            List<Long> refused = new ArrayList<>();
+            for (int i = 0; i < answers.size(); i++) {
+                // Until the leader notices the partition, which can take longer than the deadline, it only seems slow.
+                Reason reason = reason(answers.get(i));
+                assertThat(reason).isIn(Reason.NO_LEADER, Reason.OVERLOADED, Reason.OUTCOME_UNKNOWN);
+                if (reason != Reason.OUTCOME_UNKNOWN) {
+                    refused.add(10L + i);
+                }
             }
             await("the minority to know that nobody leads it").atMost(LONG).until(() -> !minority.leads(0));
             for (int i = 60; i < 63; i++) {
@@ -113,6 +119,7 @@ class ConsensusClusterIntegrationTest {
             cluster.heal();
             decide(minority, 3);
             awaitSameEverywhere(cluster, 0, cluster.owner(0).seen(0));
+            assertThat(cluster.owner(0).seen(0).keySet()).noneMatch(refused::contains);
         }
     }
 
