@@ -18,15 +18,21 @@ import io.nexus.server.local.LocalCluster;
 import io.nexus.server.local.NoPeers;
 import io.nexus.server.service.TestLog;
 import io.nexus.statemachine.allocator.SegmentEngine;
+import io.nexus.statemachine.allocator.TestBng;
+import io.nexus.statemachine.allocator.TestSegment;
 import io.nexus.statemachine.audit.SegmentAudit;
 import io.nexus.statemachine.codec.BatchCodec;
 import io.nexus.statemachine.command.Batch;
+import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Envelope;
+import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AllocPolicy;
 import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.ExpiryLimits;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Incarnation;
@@ -42,6 +48,7 @@ import io.nexus.statemachine.rows.NexusIndexRule;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.UnitRow;
 import io.nexus.statemachine.storage.InMemoryNodeStore;
+import io.nexus.statemachine.storage.RowUpdate;
 import io.nexus.statemachine.storage.SegmentStore;
 import io.nexus.statemachine.storage.SegmentStore.StoreSnapshot;
 import java.io.IOException;
@@ -51,9 +58,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replays log tails onto the committed rows of one survivor, installs the result, and allocates from it. */
 class TailReplayTest implements TailReplay.Survivors, FeedListener {
@@ -134,6 +146,93 @@ class TailReplayTest implements TailReplay.Survivors, FeedListener {
 
         assertThat(unitAt(1, allocate("anna"))).isEqualTo(9);
         assertThat(unitAt(1, allocate("other"))).isEqualTo(FIRST + 2);
+    }
+
+    /** Such a lease has no deadline, so a hold until then would take the address out of the pool. */
+    @ParameterizedTest
+    @ValueSource(longs = {LEASE, 0})
+    void addressThatASynchronizingBngReleased_isFree(long ttlSeconds) throws Exception {
+        startSynchronizedSession(ttlSeconds);
+        log.append(ofSynchronizingBng(new Command.Release(POOL, Identity.of("bert"), null, generation(), "bng")));
+
+        recover();
+
+        assertThat(unitAt(1, allocate("other"))).isEqualTo(FIRST + 1);
+    }
+
+    @ParameterizedTest
+    @MethodSource("endsWithoutTheBngsWord")
+    void addressOfASynchronizingBng_waitsUntilItsTablesLackTheSession(long ttlSeconds, Command end) throws Exception {
+        startSynchronizedSession(ttlSeconds);
+        log.append(end);
+        recover();
+        TestSegment recovered = recoveredSegment();
+        TestBng bng = new TestBng(recovered, "bng", 1);
+        Command newcomer = request("other", FIRST + 1);
+
+        recovered.pass(400 * 86_400);
+        recovered.apply(new Command.Tick());
+        recovered.pass(2 * LEASE);
+        recovered.expireDue();
+        assertThat(recovered.apply(newcomer)).isInstanceOf(Outcome.Rejected.class);
+        bng.list();
+        assertThat(recovered.apply(newcomer)).isInstanceOf(Outcome.Rejected.class);
+        bng.list();
+
+        assertThat(recovered.allocation(newcomer).unit()).isEqualTo(FIRST + 1);
+    }
+
+    @Test
+    void repeatedReleaseOfASynchronizingBng_endsTheWaitForItsTables() throws Exception {
+        Command release = new ClaimCommand.Call(
+                new Command.ReleaseGateway(POOL, "bng", 0, Command.ReleaseGateway.UNDIVIDED),
+                ClaimCommand.Caller.PLAIN);
+        startSynchronizedSession(LEASE);
+        log.append(release);
+        recover();
+        TestSegment recovered = recoveredSegment();
+
+        recovered.accepted(release);
+        recovered.expireDue();
+        recovered.pass(2 * LEASE);
+
+        assertThat(recovered.allocation(request("other", FIRST + 1)).unit()).isEqualTo(FIRST + 1);
+    }
+
+    static Stream<Arguments> endsWithoutTheBngsWord() {
+        return Stream.of(LEASE, 0L)
+                .flatMap(ttlSeconds -> Stream.of(
+                                release("bert"),
+                                new Command.ReleaseGateway(POOL, "bng", 0, Command.ReleaseGateway.UNDIVIDED))
+                        .map(end -> Arguments.of(ttlSeconds, new ClaimCommand.Call(end, ClaimCommand.Caller.PLAIN))));
+    }
+
+    /** Commits bert's session on the second address. */
+    private void startSynchronizedSession(long ttlSeconds) {
+        log.append(new ExpiryCommand.SetLimits(ExpiryLimits.DEFAULT.at(FeatureLevel.HIGHEST, false)))
+                .append(ofSynchronizingBng(new Command.Allocate(
+                        POOL, Identity.of("bert"), new byte[0], null, null, ttlSeconds, new Attachment("bng", ""))));
+        commit(log);
+    }
+
+    private int generation() {
+        return allocation(FIRST + 1).generation();
+    }
+
+    private static Command ofSynchronizingBng(Command step) {
+        return new ClaimCommand.Call(step, ClaimCommand.Caller.of(0, true, FeatureLevel.HIGHEST));
+    }
+
+    private TestSegment recoveredSegment() {
+        TestSegment segment = new TestSegment();
+        List<RowUpdate> all = new ArrayList<>();
+        rows.scan(new byte[0], (key, value) -> {
+            all.add(new RowUpdate(key.clone(), null, value.clone()));
+        });
+        segment.rows.commit(all);
+        segment.seq = rows.position().seq();
+        segment.restartAt(rows.position().clockMillis());
+        return segment;
     }
 
     /** More sessions than one entry releases, and than one page of holds. */

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  *
  * <p>No survivor knows whether the tail was committed, so the subscriber may still use such an address, and it stays held. After a
  * release, the hold lasts until the lease would have expired, or for 365 days if it was permanent. After an expiry, it lasts one more
- * lease time.
+ * lease time. {@link LeaseHold} also has the rule for a BNG that synchronizes.
  */
 final class EndedLeases {
     /** Precedes the allocation key, so that the store neither indexes nor counts these rows. */
