@@ -17,26 +17,30 @@ import java.util.function.Predicate;
  * A lease that was ended by a log entry whose commit is unknown. Its holder may still use the address, so recovery
  * keeps the address from all other subscribers.
  *
- * <p>The lease of a BNG that synchronizes has no deadline, so no length of a hold would be right. The BNG's own release or denial
- * shows that the session has ended, whether or not the entry was committed. After any other end, its claim keeps the address until the
- * BNG has answered.
+ * <p>The lease of a BNG that synchronizes has no deadline up to which its address could be held. A release or a denial from that BNG
+ * shows that the session has ended, whether or not the entry was committed. After any other end, the BNG's claim keeps the address until the
+ * BNG has denied the session.
  *
  * @param instance pool instance
  * @param lease the row before the entry ended it
- * @param untilMillis the latest time at which the holder may still use the address, unless its BNG synchronizes
+ * @param untilMillis the latest time at which the address may still be in use, except at a BNG that synchronizes
  */
 public record LeaseHold(int instance, long unit, AllocationRow lease, long untilMillis) {
     /**
      * The hold for a lease that ended at this time. A released lease can run to its deadline. An expired lease may have
-     * been renewed by a newer leader, so it can run for one more lease time.
+     * been renewed by a newer leader, so it can run for one more lease time. A lease that billing has provisioned outlives its
+     * session, so it needs a hold even if its BNG synchronizes.
      */
     public static LeaseHold of(int instance, long unit, AllocationRow lease, long endedAtMillis) {
+        boolean ownerSynchronizes = lease.claims()
+                .has(claim ->
+                        claim.isSynchronized() && claim.isAt(lease.attachment().gateway()));
         long until;
-        if (isOfSynchronizingBng(lease)) {
+        if (ownerSynchronizes && !lease.claims().isProvisioned()) {
             until = endedAtMillis;
-        } else if (lease.expiresAtMillis() == 0 || lease.isSynchronized()) {
+        } else if (lease.expiresAtMillis() == 0) {
             until = endedAtMillis + RecoveryHandler.QUARANTINE_MILLIS_MAX;
-        } else if (lease.endedBy(endedAtMillis)) {
+        } else if (lease.endedBy(endedAtMillis) || lease.isSynchronized()) {
             until = endedAtMillis + Math.min(lease.leaseMillis(), RecoveryHandler.QUARANTINE_MILLIS_MAX);
         } else {
             until = lease.expiresAtMillis();
@@ -44,12 +48,12 @@ public record LeaseHold(int instance, long unit, AllocationRow lease, long until
         return new LeaseHold(instance, unit, lease, until);
     }
 
-    /** A provisioned lease belongs to billing, which nobody can ask. */
-    private static boolean isOfSynchronizingBng(AllocationRow lease) {
-        return !lease.claims().isProvisioned()
-                && lease.claims()
-                        .has(claim -> claim.isSynchronized()
-                                && claim.isAt(lease.attachment().gateway()));
+    /** Returns one hold for this lease and a later one of the same address. It lasts for both, and has the claims that must be reopened. */
+    public LeaseHold followedBy(LeaseHold later) {
+        boolean keepsLease = !later.lease.claims().has(Claim::isSynchronized)
+                && (lease.claims().has(Claim::isSynchronized) || untilMillis > later.untilMillis);
+        return new LeaseHold(
+                instance, unit, keepsLease ? lease : later.lease, Math.max(untilMillis, later.untilMillis));
     }
 
     /** Does nothing if the address is allocated again, has left the pool, or can no longer be in use. */
@@ -61,15 +65,16 @@ public record LeaseHold(int instance, long unit, AllocationRow lease, long until
         if (unitState.isAllocated()) {
             return;
         }
+        if (lease.claims().has(Claim::isSynchronized) && unitState.suspicion() != null) {
+            reopenClaims(transaction, unitState);
+        }
         if (untilMillis > transaction.clockMillis()) {
-            hold(transaction, unitState);
-        } else if (isOfSynchronizingBng(lease) && unitState.suspicion() != null) {
-            askAgain(transaction, unitState);
+            hold(transaction, transaction.unit(pool, unit));
         }
     }
 
-    /** Reopens the claims that have ended without their BNG's word, as after a release of the whole BNG. */
-    private void askAgain(BatchTransaction transaction, UnitState suspect) {
+    /** Reopens the claims that have ended without a release or denial from their BNG, as after a release of the whole BNG. */
+    private void reopenClaims(BatchTransaction transaction, UnitState suspect) {
         Predicate<Claim> isUnanswered = claim -> !claim.isSynchronized()
                 && !claim.isUnlisted()
                 && lease.claims()
@@ -82,6 +87,12 @@ public record LeaseHold(int instance, long unit, AllocationRow lease, long until
     private void hold(BatchTransaction transaction, UnitState unitState) {
         long now = transaction.clockMillis();
         FormerRow before = unitState.former();
+        if (before != null && before.claims().has(Claim::isSynchronized)) {
+            // A new row would lose these claims, which may have to outlast the hold.
+            long restMillis = Math.max(before.restMillis(), untilMillis - before.endedAtMillis());
+            transaction.setFormer(unitState, before, before.withQuarantine(restMillis, false));
+            return;
+        }
         long millis =
                 Math.max(untilMillis, before == null ? 0 : transaction.guard().freeAtMillis(before)) - now;
         int causalLength = before == null ? CausalLength.afterRemove(lease.generation()) : before.generation();

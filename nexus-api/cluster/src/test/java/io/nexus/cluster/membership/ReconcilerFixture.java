@@ -134,7 +134,7 @@ public abstract class ReconcilerFixture {
 
         @Override
         public CompletableFuture<Void> removeGroup(int segment, int incarnation) {
-            done.add("remove " + segment);
+            done.add("remove " + segment + (incarnation == 1 ? "" : " of incarnation " + incarnation));
             return operation;
         }
     }

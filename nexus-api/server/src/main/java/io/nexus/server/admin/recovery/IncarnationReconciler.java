@@ -58,7 +58,7 @@ public final class IncarnationReconciler implements AutoCloseable {
             Threads.named("incarnation-reconciler").scheduler();
     private CompletableFuture<?> operationInFlight = CompletableFuture.completedFuture(null);
     private volatile long retryAtNanos = System.nanoTime();
-    /** Follows the segment whose operation failed last, so that an operation that keeps failing does not starve the others. */
+    /** The segment after the one whose operation failed last, so that an operation that keeps failing does not starve the others. */
     private volatile int firstSegment;
 
     private volatile List<Integer> unsettled = List.of();

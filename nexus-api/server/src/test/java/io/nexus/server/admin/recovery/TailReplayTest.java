@@ -40,6 +40,7 @@ import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.PoolSpecBuilder;
 import io.nexus.statemachine.model.PoolTerms;
+import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.Thresholds;
 import io.nexus.statemachine.ratis.LogApplier;
 import io.nexus.statemachine.rows.AllocationRow;
@@ -161,7 +162,7 @@ class TailReplayTest implements TailReplay.Survivors, FeedListener {
     }
 
     @ParameterizedTest
-    @MethodSource("endsWithoutTheBngsWord")
+    @MethodSource("releasesByAnOperator")
     void addressOfASynchronizingBng_waitsUntilItsTablesLackTheSession(long ttlSeconds, Command end) throws Exception {
         startSynchronizedSession(ttlSeconds);
         log.append(end);
@@ -170,10 +171,7 @@ class TailReplayTest implements TailReplay.Survivors, FeedListener {
         TestBng bng = new TestBng(recovered, "bng", 1);
         Command newcomer = request("other", FIRST + 1);
 
-        recovered.pass(400 * 86_400);
-        recovered.apply(new Command.Tick());
-        recovered.pass(2 * LEASE);
-        recovered.expireDue();
+        passDays(recovered, 400);
         assertThat(recovered.apply(newcomer)).isInstanceOf(Outcome.Rejected.class);
         bng.list();
         assertThat(recovered.apply(newcomer)).isInstanceOf(Outcome.Rejected.class);
@@ -184,9 +182,7 @@ class TailReplayTest implements TailReplay.Survivors, FeedListener {
 
     @Test
     void repeatedReleaseOfASynchronizingBng_endsTheWaitForItsTables() throws Exception {
-        Command release = new ClaimCommand.Call(
-                new Command.ReleaseGateway(POOL, "bng", 0, Command.ReleaseGateway.UNDIVIDED),
-                ClaimCommand.Caller.PLAIN);
+        Command release = releaseOfBng();
         startSynchronizedSession(LEASE);
         log.append(release);
         recover();
@@ -194,12 +190,69 @@ class TailReplayTest implements TailReplay.Survivors, FeedListener {
 
         recovered.accepted(release);
         recovered.expireDue();
-        recovered.pass(2 * LEASE);
+        recovered.pass(LEASE + 2);
 
         assertThat(recovered.allocation(request("other", FIRST + 1)).unit()).isEqualTo(FIRST + 1);
     }
 
-    static Stream<Arguments> endsWithoutTheBngsWord() {
+    @Test
+    void sessionThatItsBngStillLists_getsItsLeaseBack() throws Exception {
+        startSynchronizedSession(LEASE);
+        int generation = generation();
+        log.append(releaseOfBng());
+        recover();
+        TestSegment recovered = recoveredSegment();
+        TestBng bng = new TestBng(recovered, "bng", 1);
+
+        bng.list(bng.inUse("bert", AddressPlan.prefix(spec, FIRST + 1), generation));
+
+        recovered.rejected(request("other", FIRST + 1), Reason.ADDRESS_TAKEN);
+    }
+
+    /** The commit index may be anywhere in the tail, so either of the two subscribers may be using the address. */
+    @ParameterizedTest
+    @MethodSource("releasesByAnOperator")
+    void addressOfTwoLeases_waitsForTheFirstsDeadlineAndForTheSecondsBng(long ttlSeconds, Command end)
+            throws Exception {
+        log.append(raiseLevel())
+                .append(release("anna"))
+                .append(synchronizedLogin(ttlSeconds))
+                .append(end);
+        recover();
+
+        TestSegment unanswered = recoveredSegment();
+        assertThat(unanswered.apply(request("anna", FIRST))).isInstanceOf(Outcome.Rejected.class);
+        passDays(unanswered, 400);
+        assertThat(unanswered.apply(request("other", FIRST))).isInstanceOf(Outcome.Rejected.class);
+
+        TestSegment denied = recoveredSegment();
+        TestBng bng = new TestBng(denied, "bng", 1);
+        bng.list();
+        bng.list();
+        assertThat(denied.apply(request("other", FIRST))).isInstanceOf(Outcome.Rejected.class);
+        denied.pass(LEASE);
+        assertThat(denied.allocation(request("other", FIRST)).unit()).isEqualTo(FIRST);
+    }
+
+    @Test
+    void provisionedLeaseAtASynchronizingBng_isHeldForOneLeaseTime() throws Exception {
+        log.append(raiseLevel()).append(allocate("bert")).append(synchronizedLogin(LEASE));
+        commit(log);
+        assertThat(allocation(FIRST + 1).claims().isProvisioned()).isTrue();
+        log.append(new ClaimCommand.Call(release("bert"), ClaimCommand.Caller.PLAIN));
+        recover();
+        TestSegment recovered = recoveredSegment();
+        TestBng bng = new TestBng(recovered, "bng", 1);
+
+        bng.list();
+        bng.list();
+
+        assertThat(recovered.apply(request("other", FIRST + 1))).isInstanceOf(Outcome.Rejected.class);
+        recovered.pass(LEASE);
+        assertThat(recovered.allocation(request("other", FIRST + 1)).unit()).isEqualTo(FIRST + 1);
+    }
+
+    static Stream<Arguments> releasesByAnOperator() {
         return Stream.of(LEASE, 0L)
                 .flatMap(ttlSeconds -> Stream.of(
                                 release("bert"),
@@ -209,10 +262,31 @@ class TailReplayTest implements TailReplay.Survivors, FeedListener {
 
     /** Commits bert's session on the second address. */
     private void startSynchronizedSession(long ttlSeconds) {
-        log.append(new ExpiryCommand.SetLimits(ExpiryLimits.DEFAULT.at(FeatureLevel.HIGHEST, false)))
-                .append(ofSynchronizingBng(new Command.Allocate(
-                        POOL, Identity.of("bert"), new byte[0], null, null, ttlSeconds, new Attachment("bng", ""))));
+        log.append(raiseLevel()).append(synchronizedLogin(ttlSeconds));
         commit(log);
+    }
+
+    private static Command raiseLevel() {
+        return new ExpiryCommand.SetLimits(ExpiryLimits.DEFAULT.at(FeatureLevel.HIGHEST, false));
+    }
+
+    private static Command synchronizedLogin(long ttlSeconds) {
+        return ofSynchronizingBng(new Command.Allocate(
+                POOL, Identity.of("bert"), new byte[0], null, null, ttlSeconds, new Attachment("bng", "")));
+    }
+
+    private static Command releaseOfBng() {
+        return new ClaimCommand.Call(
+                new Command.ReleaseGateway(POOL, "bng", 0, Command.ReleaseGateway.UNDIVIDED),
+                ClaimCommand.Caller.PLAIN);
+    }
+
+    /** Includes the grace period that follows such a pause in the log. */
+    private static void passDays(TestSegment segment, long days) {
+        segment.pass(days * 86_400);
+        segment.apply(new Command.Tick());
+        segment.pass(2 * LEASE);
+        segment.expireDue();
     }
 
     private int generation() {

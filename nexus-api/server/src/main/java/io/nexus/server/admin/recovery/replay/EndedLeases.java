@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The leases that a replayed tail ended: for each address, the one that can run longest. They are kept in a spare
+ * The leases that a replayed tail ended, as one {@link LeaseHold} for each address. They are kept in a spare
  * segment of the scratch store, because a long tail can end more leases than fit in memory. Single-threaded.
  *
  * <p>No survivor knows whether the tail was committed, so the subscriber may still use such an address, and it stays held. After a
@@ -56,11 +56,13 @@ final class EndedLeases {
                     .put(update.key())
                     .array();
             byte[] known = table.get(key);
-            if (known == null || decode(key, known).untilMillis() <= hold.untilMillis()) {
-                byte[] value = ByteBuffer.allocate(Long.BYTES + before.length)
-                        .putLong(hold.untilMillis())
-                        .put(before)
-                        .array();
+            LeaseHold merged = known == null ? hold : decode(key, known).followedBy(hold);
+            byte[] lease = merged.lease().encode();
+            byte[] value = ByteBuffer.allocate(Long.BYTES + lease.length)
+                    .putLong(merged.untilMillis())
+                    .put(lease)
+                    .array();
+            if (!Arrays.equals(known, value)) {
                 updates.add(new RowUpdate(key, known, value));
             }
         }
