@@ -203,7 +203,9 @@ final class WithholdingScenarios {
         session.allocate();
         s.maybe(() -> report(3));
         s.oneStepOf(session::releaseGateway, session::releaseByOperator);
-        s.maybe(() -> pool.stepClock(900));
+        s.maybe(
+                () -> pool.stepClock(900),
+                () -> pool.syncingSession().at("bng-3").allocate().release());
         s.pause(180, 181);
         s.maybe(this::expire);
         session.of("john").at("bng-2").allocate();

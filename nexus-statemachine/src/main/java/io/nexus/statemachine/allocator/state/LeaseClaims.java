@@ -603,6 +603,11 @@ public record LeaseClaims(BatchTransaction transaction) {
             deadline = wasSilent ? 0 : Math.max(deadline, claim.expiresAtMillis() + 2 * SyncCommand.OUTAGE_MILLIS);
         } else if (claim.leaseMillis() == 0) {
             return 0; // no renewal would ever show the session
+        } else if (lease.expiresAtMillis() == Claim.SYNCHRONIZED) {
+            // The lease has since passed to a BNG that synchronizes, and no longer shows a deadline that an outage has
+            // postponed.
+            deadline = Math.max(
+                    deadline, claim.expiresAtMillis() + transaction.guard().graceMillis());
         } else if (lease.expiresAtMillis() != 0) {
             // An outage postpones a lease's deadline, so the BNG may have been told one that is more than a lease time
             // away.

@@ -20,6 +20,8 @@ import io.nexus.statemachine.rows.AllocationRow;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the release of a BNG at feature level 4, in a segment that changes two rows in each batch. */
 final class BngReleaseHandlerTest {
@@ -44,6 +46,27 @@ final class BngReleaseHandlerTest {
                 .extracting(Claim::end)
                 .hasSize(5)
                 .containsOnly(Claim.End.GATEWAY_RELEASED);
+    }
+
+    /** The later lease has no deadline, which must not pass for the deadline of the released session. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void failoverToASynchronizingBng_withholdsTheAddressForOnlyOneLeaseTime(boolean firstSynchronizes) {
+        ClaimSegment single = new ClaimSegment(ClaimSegment.spec("10.0.0.0/32", TTL, HoldPolicy.SOFT, 0));
+        TestBng failed = single.bng("bng-1");
+        TestBng standby = single.bng("bng-2");
+        if (firstSynchronizes) {
+            failed.list();
+        }
+        standby.list();
+        failed.allocate("ann");
+        failed.send(release);
+        standby.release(standby.allocate("ann"));
+
+        single.run(TTL - 1, standby);
+        assertThat(single.fill()).isEmpty();
+        single.run(3, standby);
+        assertThat(single.fill()).containsExactly(ClaimSegment.address(0));
     }
 
     @Test
