@@ -11,7 +11,9 @@ import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.FormerRow.Kind;
+import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * A lease that was ended by a log entry whose commit is unknown. Its holder may still use the address, so recovery
@@ -24,8 +26,9 @@ import java.util.function.Predicate;
  * @param instance pool instance
  * @param lease the row before the entry ended it
  * @param untilMillis the latest time at which the address may still be in use, except at a BNG that synchronizes
+ * @param synchronizing the gateway ids of the BNGs that had a claim without a deadline
  */
-public record LeaseHold(int instance, long unit, AllocationRow lease, long untilMillis) {
+public record LeaseHold(int instance, long unit, AllocationRow lease, long untilMillis, List<String> synchronizing) {
     /**
      * The hold for a lease that ended at this time. A released lease can run to its deadline. An expired lease may have
      * been renewed by a newer leader, so it can run for one more lease time. A lease that billing has provisioned outlives its
@@ -45,15 +48,24 @@ public record LeaseHold(int instance, long unit, AllocationRow lease, long until
         } else {
             until = lease.expiresAtMillis();
         }
-        return new LeaseHold(instance, unit, lease, until);
+        return new LeaseHold(
+                instance,
+                unit,
+                lease,
+                until,
+                lease.claims().all().stream()
+                        .filter(Claim::isSynchronized)
+                        .map(Claim::gateway)
+                        .toList());
     }
 
-    /** Returns one hold for this lease and a later one of the same address. It lasts for both, and has the claims that must be reopened. */
+    /** Returns one hold for this lease and a later one of the same address. It has the lease that can run longer, and the BNGs of both. */
     public LeaseHold followedBy(LeaseHold later) {
-        boolean keepsLease = !later.lease.claims().has(Claim::isSynchronized)
-                && (lease.claims().has(Claim::isSynchronized) || untilMillis > later.untilMillis);
-        return new LeaseHold(
-                instance, unit, keepsLease ? lease : later.lease, Math.max(untilMillis, later.untilMillis));
+        LeaseHold longer = untilMillis > later.untilMillis ? this : later;
+        List<String> both = Stream.concat(synchronizing.stream(), later.synchronizing.stream())
+                .distinct()
+                .toList();
+        return new LeaseHold(instance, unit, longer.lease, longer.untilMillis, both);
     }
 
     /** Does nothing if the address is allocated again, has left the pool, or can no longer be in use. */
@@ -65,7 +77,7 @@ public record LeaseHold(int instance, long unit, AllocationRow lease, long until
         if (unitState.isAllocated()) {
             return;
         }
-        if (lease.claims().has(Claim::isSynchronized) && unitState.suspicion() != null) {
+        if (!synchronizing.isEmpty() && unitState.suspicion() != null) {
             reopenClaims(transaction, unitState);
         }
         if (untilMillis > transaction.clockMillis()) {
@@ -75,10 +87,8 @@ public record LeaseHold(int instance, long unit, AllocationRow lease, long until
 
     /** Reopens the claims that have ended without a release or denial from their BNG, as after a release of the whole BNG. */
     private void reopenClaims(BatchTransaction transaction, UnitState suspect) {
-        Predicate<Claim> isUnanswered = claim -> !claim.isSynchronized()
-                && !claim.isUnlisted()
-                && lease.claims()
-                        .has(own -> own.isSynchronized() && own.gateway().equals(claim.gateway()));
+        Predicate<Claim> isUnanswered =
+                claim -> !claim.isSynchronized() && !claim.isUnlisted() && synchronizing.contains(claim.gateway());
         transaction
                 .claims()
                 .rejudge(suspect, transaction.claims().ofAny(suspect).changing(isUnanswered, Claim::inQuestion));

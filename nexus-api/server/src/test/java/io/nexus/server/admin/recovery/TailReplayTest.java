@@ -235,6 +235,27 @@ class TailReplayTest implements TailReplay.Survivors, FeedListener {
     }
 
     @Test
+    void addressOfTwoSynchronizingBngs_waitsForTheOneThatHasNotAnswered() throws Exception {
+        startSynchronizedSession(LEASE);
+        log.append(releaseOfBng())
+                .append(ofSynchronizingBng(new Command.Allocate(
+                        POOL, Identity.of("bert"), new byte[0], null, null, LEASE, new Attachment("standby", ""))))
+                .append(ofSynchronizingBng(new Command.Release(POOL, Identity.of("bert"), null, 0, "standby")));
+        recover();
+        TestSegment recovered = recoveredSegment();
+        Command newcomer = request("other", FIRST + 1);
+
+        passDays(recovered, 400);
+        for (String gateway : List.of("standby", "bng")) {
+            assertThat(recovered.apply(newcomer)).isInstanceOf(Outcome.Rejected.class);
+            new TestBng(recovered, gateway, 1).list();
+            new TestBng(recovered, gateway, 1).list();
+        }
+
+        assertThat(recovered.allocation(newcomer).unit()).isEqualTo(FIRST + 1);
+    }
+
+    @Test
     void provisionedLeaseAtASynchronizingBng_isHeldForOneLeaseTime() throws Exception {
         log.append(raiseLevel()).append(allocate("bert")).append(synchronizedLogin(LEASE));
         commit(log);

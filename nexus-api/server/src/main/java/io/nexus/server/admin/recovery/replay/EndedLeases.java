@@ -2,6 +2,8 @@ package io.nexus.server.admin.recovery.replay;
 
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.allocator.LeaseHold;
+import io.nexus.statemachine.codec.ByteReader;
+import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.UnitRow;
@@ -56,12 +58,7 @@ final class EndedLeases {
                     .put(update.key())
                     .array();
             byte[] known = table.get(key);
-            LeaseHold merged = known == null ? hold : decode(key, known).followedBy(hold);
-            byte[] lease = merged.lease().encode();
-            byte[] value = ByteBuffer.allocate(Long.BYTES + lease.length)
-                    .putLong(merged.untilMillis())
-                    .put(lease)
-                    .array();
+            byte[] value = encode(known == null ? hold : decode(key, known).followedBy(hold));
             if (!Arrays.equals(known, value)) {
                 updates.add(new RowUpdate(key, known, value));
             }
@@ -88,12 +85,21 @@ final class EndedLeases {
         }
     }
 
+    private static byte[] encode(LeaseHold hold) {
+        ByteWriter out = new ByteWriter().bytes(hold.lease().encode()).u64(hold.untilMillis());
+        hold.synchronizing().forEach(out::string);
+        return out.toByteArray();
+    }
+
     private static LeaseHold decode(byte[] key, byte[] value) {
         byte[] allocation = Arrays.copyOfRange(key, 1, key.length);
-        return new LeaseHold(
-                RowKeys.instance(allocation),
-                RowKeys.unit(allocation),
-                AllocationRow.decode(Arrays.copyOfRange(value, Long.BYTES, value.length)),
-                ByteBuffer.wrap(value).getLong());
+        ByteReader in = new ByteReader(value);
+        AllocationRow lease = AllocationRow.decode(in.bytes());
+        long untilMillis = in.u64();
+        List<String> synchronizing = new ArrayList<>();
+        while (in.remaining() > 0) {
+            synchronizing.add(in.string());
+        }
+        return new LeaseHold(RowKeys.instance(allocation), RowKeys.unit(allocation), lease, untilMillis, synchronizing);
     }
 }
