@@ -604,8 +604,7 @@ public record LeaseClaims(BatchTransaction transaction) {
         } else if (claim.leaseMillis() == 0) {
             return 0; // no renewal would ever show the session
         } else if (lease.expiresAtMillis() == Claim.SYNCHRONIZED) {
-            // The lease has since passed to a BNG that synchronizes, and no longer shows a deadline that an outage has
-            // postponed.
+            // The lease has passed to a BNG that synchronizes, so it no longer shows a postponed deadline.
             deadline = Math.max(
                     deadline, claim.expiresAtMillis() + transaction.guard().graceMillis());
         } else if (lease.expiresAtMillis() != 0) {
