@@ -171,6 +171,18 @@ public record Suspicion(
 
     /** Returns 1.5 report intervals, within which a live session shows itself. */
     public long answerMillis() {
+        return answerMillis(false);
+    }
+
+    /**
+     * Like {@link #answerMillis()}, for a {@link Withholding}. A session on the lease of a BNG that synchronizes takes over the lease's
+     * lack of a deadline, which says nothing about its interval.
+     */
+    public long withholdingMillis() {
+        return answerMillis(true);
+    }
+
+    private long answerMillis(boolean ignoresMissingDeadline) {
         long interval = lease.usage().sessions().isEmpty() ? lease.leaseMillis() / 3 : 0;
         for (AccountingSession session : lease.usage().sessions()) {
             if (session.isMark()) {
@@ -178,7 +190,9 @@ public record Suspicion(
             }
             long longest = (session.expiresAtMillis() - session.seenAtMillis()) / 3;
             // A service's reports move the deadline of a silent parent, which does not lengthen its interval.
-            long grantedMillis = Math.max(lease.leaseMillis(), session.expiresAtMillis() - lease.renewedAtMillis());
+            long grantedMillis = ignoresMissingDeadline && session.expiresAtMillis() == Claim.SYNCHRONIZED
+                    ? lease.leaseMillis()
+                    : Math.max(lease.leaseMillis(), session.expiresAtMillis() - lease.renewedAtMillis());
             SessionTiming timing = session.timing();
             boolean hasInterval =
                     timing.isMeasured() && timing.intervalMillis() > 0; // a gap across lost writes sets none

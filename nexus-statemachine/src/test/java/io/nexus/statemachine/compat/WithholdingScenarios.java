@@ -71,6 +71,7 @@ final class WithholdingScenarios {
                         Scenario.logs("withheld-after-claim", s -> new WithholdingScenarios(s).afterClaimedEnd()),
                         Scenario.logs("withheld-after-rollback", s -> new WithholdingScenarios(s).afterRollback()),
                         Scenario.logs("withheld-on-api", s -> new WithholdingScenarios(s).afterReleaseOnApi()),
+                        Scenario.logs("withheld-on-both", s -> new WithholdingScenarios(s).afterUseOnBothInterfaces()),
                         Scenario.logs("withheld-import", s -> new WithholdingScenarios(s).afterImportedSession()),
                         Scenario.logs("kept-by-silent-bng", s -> new WithholdingScenarios(s).silentBng()),
                         Scenario.logs("kept-by-silent-api-bng", s -> new WithholdingScenarios(s).silentBngOnApi()),
@@ -208,6 +209,17 @@ final class WithholdingScenarios {
                 () -> pool.syncingSession().at("bng-3").allocate().release());
         s.pause(180, 181);
         s.maybe(this::expire);
+        session.of("john").at("bng-2").allocate();
+    }
+
+    /** A BNG that synchronizes also sends RADIUS for the lease, whose sessions then have no deadline. */
+    private void afterUseOnBothInterfaces() {
+        new SyncingBng(pool, "bng-1").sendTable();
+        ApiSession session = pool.syncingSession().allocate();
+        s.usually(jane::logIn);
+        jane.start();
+        s.oneStepOf(session::release, session::releaseByOperator);
+        s.pause(91, 89);
         session.of("john").at("bng-2").allocate();
     }
 

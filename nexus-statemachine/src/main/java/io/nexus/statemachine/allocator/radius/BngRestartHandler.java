@@ -353,7 +353,7 @@ public final class BngRestartHandler {
         }
         if (command.isDoubtful()) {
             suspicion = transaction.rules().withholdsWithoutProof()
-                    ? suspicion.withheldFor(0, suspicion.answerMillis())
+                    ? suspicion.withheldFor(0, suspicion.withholdingMillis())
                     : suspicion.reserved();
         }
         return suspicion.queuedFor(queuedMillis);

@@ -605,6 +605,7 @@ public record LeaseClaims(BatchTransaction transaction) {
             return 0; // no renewal would ever show the session
         } else if (lease.expiresAtMillis() == Claim.SYNCHRONIZED) {
             // The lease has passed to a BNG that synchronizes, so it no longer shows a postponed deadline.
+            // An outage postpones a deadline to at most one grace period ahead.
             deadline = Math.max(
                     deadline, claim.expiresAtMillis() + transaction.guard().graceMillis());
         } else if (lease.expiresAtMillis() != 0) {

@@ -54,8 +54,8 @@ public record Withholdings(BatchTransaction transaction) {
             case RELEASED ->
                 suspicion.isOfClaims() || (reason == EndReason.GATEWAY_RELEASED && isSilent(pool, suspicion.bng()))
                         ? 0
-                        : suspicion.answerMillis();
-            case UNLISTED -> suspicion.isOfClaims() ? 0 : suspicion.answerMillis();
+                        : suspicion.withholdingMillis();
+            case UNLISTED -> suspicion.isOfClaims() ? 0 : suspicion.withholdingMillis();
             default -> 0;
         };
         return former.withSuspicion(suspicion.withheldFor(elapsedMillis(former), owedMillis));
@@ -113,13 +113,13 @@ public record Withholdings(BatchTransaction transaction) {
     /** Returns the suspicion that a single table leaves on an address that was suspect already. */
     public Suspicion afterTable(UnitState unit, Suspicion unlisted) {
         return unlisted.withheldFor(
-                elapsedMillis(former(unit)), Math.min(remainingMillis(unit), unlisted.answerMillis()));
+                elapsedMillis(former(unit)), Math.min(remainingMillis(unit), unlisted.withholdingMillis()));
     }
 
     /** Shortens the wait of an address to that after an Accounting-On, unless its session was heard after the restart. */
     public void onRestart(UnitState unit, long restartedAtMillis) {
         Suspicion before = Objects.requireNonNull(unit.suspicion());
-        long answerMillis = before.answerMillis();
+        long answerMillis = before.withholdingMillis();
         if (answerMillis < remainingMillis(unit)
                 && !any(before.lease().usage().sessions(), session -> session.seenAtMillis() > restartedAtMillis)) {
             Withholding shorter = Withholding.starting(elapsedMillis(former(unit)), answerMillis);
