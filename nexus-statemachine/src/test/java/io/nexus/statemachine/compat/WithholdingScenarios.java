@@ -72,6 +72,7 @@ final class WithholdingScenarios {
                         Scenario.logs("withheld-after-rollback", s -> new WithholdingScenarios(s).afterRollback()),
                         Scenario.logs("withheld-on-api", s -> new WithholdingScenarios(s).afterReleaseOnApi()),
                         Scenario.logs("withheld-on-both", s -> new WithholdingScenarios(s).afterUseOnBothInterfaces()),
+                        Scenario.logs("withheld-until-table", s -> new WithholdingScenarios(s).permanentAfterMove()),
                         Scenario.logs("withheld-import", s -> new WithholdingScenarios(s).afterImportedSession()),
                         Scenario.logs("kept-by-silent-bng", s -> new WithholdingScenarios(s).silentBng()),
                         Scenario.logs("kept-by-silent-api-bng", s -> new WithholdingScenarios(s).silentBngOnApi()),
@@ -209,6 +210,20 @@ final class WithholdingScenarios {
                 () -> pool.syncingSession().at("bng-3").allocate().release());
         s.pause(180, 181);
         s.maybe(this::expire);
+        session.of("john").at("bng-2").allocate();
+    }
+
+    /** The released BNG synchronizes, and its only lease is permanent and has the claim of an earlier session. */
+    private void permanentAfterMove() {
+        ApiSession session = pool.syncingSession();
+        session.type = AllocType.PERMANENT;
+        ApiSession earlier = session.at("bng-3").allocate();
+        session.allocate();
+        SyncingBng left = new SyncingBng(pool, earlier.gateway);
+        left.sendTable();
+        left.sendTable();
+        session.releaseGateway();
+        s.pause(59, 62);
         session.of("john").at("bng-2").allocate();
     }
 

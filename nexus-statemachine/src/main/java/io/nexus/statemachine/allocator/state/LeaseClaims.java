@@ -507,7 +507,20 @@ public record LeaseClaims(BatchTransaction transaction) {
 
     public Claims afterGatewayRelease(Claims claims, String gateway) {
         return claims.changing(
-                claim -> claim.gateway().equals(gateway), claim -> ended(claim, Claim.End.GATEWAY_RELEASED));
+                claim -> claim.gateway().equals(gateway),
+                claim -> ended(withTimeForTable(claim), Claim.End.GATEWAY_RELEASED));
+    }
+
+    /**
+     * An ended claim no longer shows that its BNG synchronizes, and without a lease time its address would not be withheld. Such a claim
+     * therefore gets the time in which its BNG would send a table.
+     */
+    private Claim withTimeForTable(Claim claim) {
+        return claim.isSynchronized()
+                        && claim.leaseMillis() == 0
+                        && transaction.rules().withholdsWithoutProof()
+                ? claim.renewed(2 * SyncCommand.OUTAGE_MILLIS, 0)
+                : claim;
     }
 
     /** Gives a suspect address these claims, and lifts the suspicion if nothing remains of it. */

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the release of a BNG at feature level 4, in a segment that changes two rows in each batch. */
@@ -66,6 +67,34 @@ final class BngReleaseHandlerTest {
         single.run(TTL - 1, standby);
         assertThat(single.fill()).isEmpty();
         single.run(3, standby);
+        assertThat(single.fill()).containsExactly(ClaimSegment.address(0));
+    }
+
+    /** Neither the lease nor the ended claim of a pool without a lease time has a deadline that shows that its BNG synchronizes. */
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "false, true", "true, true"})
+    void onlySessionOfASynchronizingBng_withoutALeaseTime_awaitsTheNextTable(boolean hasEarlierClaim, boolean movesOn) {
+        ClaimSegment single = new ClaimSegment(ClaimSegment.spec("10.0.0.0/32", 0, HoldPolicy.SOFT, 0));
+        TestBng released = single.bng("bng-1");
+        TestBng other = single.bng("bng-2");
+        other.list();
+        released.list();
+        if (hasEarlierClaim) {
+            released.list(other.allocate("ann"));
+            other.list();
+            other.list();
+        } else {
+            released.allocate("ann");
+        }
+
+        released.send(release);
+        if (movesOn) {
+            other.release(other.allocate("ann"));
+        }
+
+        single.run(55);
+        assertThat(single.fill()).isEmpty();
+        single.run(10);
         assertThat(single.fill()).containsExactly(ClaimSegment.address(0));
     }
 
