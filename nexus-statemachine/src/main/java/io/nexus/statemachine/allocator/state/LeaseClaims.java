@@ -507,20 +507,7 @@ public record LeaseClaims(BatchTransaction transaction) {
 
     public Claims afterGatewayRelease(Claims claims, String gateway) {
         return claims.changing(
-                claim -> claim.gateway().equals(gateway),
-                claim -> ended(withTimeForTable(claim), Claim.End.GATEWAY_RELEASED));
-    }
-
-    /**
-     * An ended claim no longer shows that its BNG synchronizes, and without a lease time its address would not be withheld. Such a claim
-     * therefore gets the time in which its BNG would send a table.
-     */
-    private Claim withTimeForTable(Claim claim) {
-        return claim.isSynchronized()
-                        && claim.leaseMillis() == 0
-                        && transaction.rules().withholdsWithoutProof()
-                ? claim.renewed(2 * SyncCommand.OUTAGE_MILLIS, 0)
-                : claim;
+                claim -> claim.gateway().equals(gateway), claim -> ended(claim, Claim.End.GATEWAY_RELEASED));
     }
 
     /** Gives a suspect address these claims, and lifts the suspicion if nothing remains of it. */
@@ -615,7 +602,9 @@ public record LeaseClaims(BatchTransaction transaction) {
                     bng != null && claim.expiresAtMillis() - bng.heard().untilMillis() > 2 * SyncCommand.OUTAGE_MILLIS;
             deadline = wasSilent ? 0 : Math.max(deadline, claim.expiresAtMillis() + 2 * SyncCommand.OUTAGE_MILLIS);
         } else if (claim.leaseMillis() == 0) {
-            return 0; // no renewal would ever show the session
+            // No renewal would ever show the session, but a table could. Once a release has ended all claims of a BNG,
+            // nothing shows whether that BNG synchronizes.
+            deadline += 2 * SyncCommand.OUTAGE_MILLIS;
         } else if (lease.expiresAtMillis() == Claim.SYNCHRONIZED) {
             // The lease has passed to a BNG that synchronizes, so it no longer shows a postponed deadline.
             // An outage postpones a deadline to at most one grace period ahead.

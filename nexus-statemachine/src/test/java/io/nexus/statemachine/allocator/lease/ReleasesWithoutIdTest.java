@@ -13,13 +13,14 @@ import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.Suspicion.Cause;
 import org.junit.jupiter.api.Test;
 
-/** Each release in these tests has the role {@code bng} and no gateway id. */
+/** Unless a test names another caller, each release has the role {@code bng} and no gateway id. */
 final class ReleasesWithoutIdTest {
     private final ClaimSegment pool = new ClaimSegment();
     private final TestBng first = pool.bng("bng-1");
@@ -271,6 +272,62 @@ final class ReleasesWithoutIdTest {
         release(ann, ann.generation());
 
         assertThat(cause(ann)).isEqualTo(Cause.RELEASED);
+    }
+
+    /** No renewal would show that the session still runs, so the BNG's later calls prove nothing. */
+    @Test
+    void releaseOfAPermanentLeaseOfAReleasedBng_endsAsByAnOperator() {
+        Allocation ann = permanentLeaseOfAReleasedBng();
+        first.allocate("bob");
+
+        send(ann, 0);
+
+        assertThat(pool.row(ann).claims().all()).extracting(Claim::end).containsExactly(Claim.End.RELEASED);
+        assertThat(pool.fill()).doesNotContain(ann.prefix());
+        pool.run(3 * TTL, first);
+        assertThat(pool.isSuspect(ann)).isTrue();
+    }
+
+    @Test
+    void endOfALaterLease_leavesTheAddressSuspect_ifAPermanentLeaseOfAReleasedBngHadItWithinTheHour() {
+        Allocation ann = permanentLeaseOfAReleasedBng();
+        pool.segment.apply(
+                new ClaimCommand.Call(new Command.Release(POOL, ann.holder(), null, 0, ""), ClaimCommand.Caller.PLAIN));
+        pool.run(5 * TTL);
+        for (int unit = 1; unit < 4; unit++) {
+            second.allocate("other-" + unit);
+        }
+        Allocation bob = second.allocate("bob");
+        assertThat(bob.prefix()).isEqualTo(ann.prefix());
+
+        second.release(bob);
+
+        assertThat(pool.isSuspect(ann)).isTrue();
+    }
+
+    @Test
+    void releaseOfAPermanentLease_withholdsTheAddressForAMinute() {
+        Allocation ann = permanentLease();
+
+        release(ann, 0);
+
+        pool.run(55);
+        assertThat(pool.fill()).hasSize(3);
+        pool.run(10);
+        assertThat(pool.fill()).containsExactly(ann.prefix());
+    }
+
+    private Allocation permanentLease() {
+        return TestBng.granted(first.send(new Command.Allocate(
+                POOL, Identity.of("ann"), TestSegment.NO_MAC, null, AllocType.PERMANENT, 0, first.attachment())));
+    }
+
+    /** The BNG synchronizes, and its session may still run. */
+    private Allocation permanentLeaseOfAReleasedBng() {
+        first.list();
+        Allocation lease = permanentLease();
+        first.send(new Command.ReleaseGateway(POOL, first.gateway(), 0, Command.ReleaseGateway.UNDIVIDED));
+        return lease;
     }
 
     /** Fills the pool, releases the lease, and waits until its address is no longer withheld. */
