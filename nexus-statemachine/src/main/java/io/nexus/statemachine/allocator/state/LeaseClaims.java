@@ -585,7 +585,7 @@ public record LeaseClaims(BatchTransaction transaction) {
 
     /**
      * Returns how much longer a session may run whose claim a release of its lease or of its whole BNG has ended. A BNG that synchronizes
-     * has no deadline. It gets a lease time to send its table, unless it was silent at the release.
+     * has no deadline. It gets a lease time to send its table, unless it was silent at the release. A permanent lease gets a minute.
      */
     private long millisUntilReleasedDeadline(PoolState pool, AllocationRow lease, Claim claim) {
         boolean isReleased = claim.end() == Claim.End.RELEASED || claim.end() == Claim.End.GATEWAY_RELEASED;
