@@ -90,6 +90,8 @@ final class ApiBngCommandsTest {
                         .lines()
                         .filter(line -> line.startsWith("{"))
                         .toList());
+        assertThat(nexus.run(ExitCode.REFUSED, "pool delete flats")).contains("release-suspects flats");
+        nexus.ok("pool release-suspects flats");
         nexus.ok("pool delete flats");
         nexus.ok("pool create flats --cidr 10.3.0.0/24");
         nexus.ok("import --apply", file);
