@@ -83,9 +83,15 @@ public final class WatchHub implements CommitListener, FeedListener {
         rings.forEach(ring -> ring.setMaxBytes(windowBytes / streams));
     }
 
-    /** Registers with the store. Call it before the first commit. */
+    /** Registers with the store, and opens the rings at the stored positions. Call it before the first commit. */
     public void start() {
         store.listen(this);
+        for (int stream = 0; stream < rings.size(); stream++) {
+            Position position = store.segment(stream).position();
+            if (position != null) {
+                rings.get(stream).open(Cursor.at(position));
+            }
+        }
     }
 
     /** Passes each commit on to a further listener, because the store has only one listener. */
@@ -106,7 +112,8 @@ public final class WatchHub implements CommitListener, FeedListener {
         ChangeRing ring = rings.get(stream);
         if (ring.view().head() == null) {
             Position localPosition = store.segment(stream).position();
-            if (localPosition != null) {
+            // A later position is that of a change set which is about to be appended. Watchers would take it for a gap.
+            if (localPosition != null && localPosition.seq() == 0) {
                 ring.open(Cursor.at(localPosition));
             }
         }
