@@ -18,6 +18,7 @@ final class SyncingBng {
 
     long tenant;
     long process = 1;
+    boolean reachesPool = true;
     List<Integer> furtherPools = List.of();
     TableToken token;
     long table;
@@ -86,6 +87,9 @@ final class SyncingBng {
     }
 
     private List<Integer> pools() {
-        return Stream.concat(Stream.of(pool.instance()), furtherPools.stream()).toList();
+        return reachesPool
+                ? Stream.concat(Stream.of(pool.instance()), furtherPools.stream())
+                        .toList()
+                : furtherPools;
     }
 }

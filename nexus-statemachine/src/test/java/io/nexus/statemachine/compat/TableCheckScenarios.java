@@ -23,6 +23,7 @@ final class TableCheckScenarios {
                         Scenario.logs("gained-addresses", TableCheckScenarios::gainedAddresses),
                         Scenario.logs("gained-addresses-awaited", TableCheckScenarios::awaitedBngs),
                         Scenario.logs("changed-scope", TableCheckScenarios::changedScope),
+                        Scenario.logs("pool-enters-scope", TableCheckScenarios::poolEntersScope),
                         Scenario.logs("release-with-later-token", TableCheckScenarios::laterToken),
                         Scenario.logs("table-turns", TableCheckScenarios::turns),
                         Scenario.logs("back-from-standby", TableCheckScenarios::backFromStandby))
@@ -131,6 +132,28 @@ final class TableCheckScenarios {
         s.usually(() -> s.script().apply(new SyncCommand.Waive(pool.instance(), "bng-1")));
         bng.sendTable();
         bng.sendTable();
+    }
+
+    /** A standby lists a session while its calls do not reach the pool. The failed BNG then denies that session. */
+    private static void poolEntersScope(Scenario s) {
+        ScenarioPool pool = ScenarioPool.open(s);
+        SyncingBng failed = new SyncingBng(pool, "bng-1");
+        SyncingBng standby = new SyncingBng(pool, "bng-2");
+        ApiSession jane = pool.syncingSession().allocate();
+        standby.reachesPool = false;
+        standby.outside = new SyncCommand.Outside(
+                new UnplacedSessions(
+                        1, 1, List.of(new UnplacedSessions.Range(PoolSpec.DEFAULT_SPACE, ScenarioPool.ADDRESS))),
+                Map.of());
+        standby.sendTable();
+        standby.reachesPool = true;
+        standby.outside = SyncCommand.Outside.NONE;
+        standby.call();
+        failed.sendTable();
+        failed.sendTable();
+        s.maybeOneOf(() -> standby.sendTable(jane), standby::sendTable, () -> s.pause(600, 599));
+        failed.sendTable();
+        jane.of("newcomer").at("bng-3").allocate();
     }
 
     /** A release quotes the token of its grant or a later one, and may name its address. */

@@ -75,6 +75,11 @@ class SyncSimulationProperties {
         replay(732, Fleet.of(ApiBng.Protocol.RENEWAL, ApiBng.Protocol.RADIUS, ApiBng.Protocol.SYNC));
     }
 
+    @Test
+    void poolThatReturnsToTheScopeOfAStandby_keepsTheAddressesThatItHasTakenOver() {
+        replay(301_898_825, synchronizing(301_898_825));
+    }
+
     private static void replay(long seed, Fleet fleet) {
         Tally.of(
                         "pinned",

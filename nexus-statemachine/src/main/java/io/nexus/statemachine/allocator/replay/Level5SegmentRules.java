@@ -30,6 +30,11 @@ class Level5SegmentRules extends SegmentRules {
     }
 
     @Override
+    public boolean awaitsTablesOfStandbys() {
+        return false;
+    }
+
+    @Override
     public boolean withholdsWithoutProof() {
         return false;
     }

@@ -76,6 +76,11 @@ public class SegmentRules {
         return true;
     }
 
+    /** A second denial frees no address while another BNG, which may have taken the session over, owes the pool its table. */
+    public boolean awaitsTablesOfStandbys() {
+        return true;
+    }
+
     /** An address whose session may still be running goes to no other user name, even if the pool has no other address. */
     public boolean withholdsWithoutProof() {
         return true;

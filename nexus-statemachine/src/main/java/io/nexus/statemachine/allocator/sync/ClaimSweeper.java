@@ -3,7 +3,6 @@ package io.nexus.statemachine.allocator.sync;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
 import io.nexus.statemachine.allocator.lease.LeaseSuccession;
-import io.nexus.statemachine.allocator.session.ClaimLiveness;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.allocator.state.UnitState;
@@ -44,8 +43,10 @@ final class ClaimSweeper {
      * A complete table or an answer.
      *
      * @param followsDenials it was read after all of the BNG's first denials had been applied, so it can confirm them
+     * @param owedPools the instances of the pools in which it confirms none, because another BNG owes them a table
      */
-    record Reading(String gateway, TableToken token, TablePageRow listed, boolean followsDenials) {}
+    record Reading(
+            String gateway, TableToken token, TablePageRow listed, boolean followsDenials, RoaringBitmap owedPools) {}
 
     ClaimSweeper(SyncHandler.Context context) {
         this.context = context;
@@ -103,19 +104,16 @@ final class ClaimSweeper {
                     && !table.pending().contains(user.subscriber().hashCode())
                     && !table.pending().contains(ListedSessions.sessionKey(user, unit.unit()));
         };
-        end(
-                unit,
-                reading.gateway,
-                isDenied,
-                claim -> denied(claim, transaction.claims().liveness(unit.pool()), reading));
+        end(unit, reading.gateway, isDenied, claim -> denied(claim, unit.pool(), reading));
     }
 
     /** One table may be wrong, so the first denial only ends the lease. The address is free for others after the second. */
-    private Claim denied(Claim claim, ClaimLiveness liveness, Reading reading) {
-        if (claim.end() == Claim.End.UNLISTED_ONCE && !reading.followsDenials) {
+    private Claim denied(Claim claim, PoolState pool, Reading reading) {
+        if (claim.end() == Claim.End.UNLISTED_ONCE
+                && (!reading.followsDenials || reading.owedPools.contains(pool.instance()))) {
             return claim;
         }
-        if (liveness.keepsOthersOut(claim)
+        if (transaction.claims().liveness(pool).keepsOthersOut(claim)
                 && !claim.isUnlisted()
                 && transaction.rules().checksTables()) {
             firstDenials++;

@@ -296,10 +296,11 @@ public final class SyncHandler {
         // The next call asks again if need be, so that a BNG which answers every response cannot spin. After a first
         // denial, that pause also gives a BNG time to get over a fault.
         boolean asks = (page == null || page.asked().isEmpty()) && !receiver.hasDenied();
-        // The answers of a rival settle nothing, so hurrying them would never end.
+        // Answers settle nothing while the BNG has a rival or another BNG owes a table, so hurrying them would not end.
         boolean hasMoreQuestions = open.isCutShort()
                 && (asks || (page != null && !page.asked().isEmpty()))
-                && all(own, pool -> namesakes.mayFree(pool, transaction.rules(), now));
+                && all(own, pool -> namesakes.mayFree(pool, transaction.rules(), now))
+                && !RoaringBitmap.intersects(receiver.poolsOwedByOthers(), instancesOf(own));
         List<SyncCommand.Ending> endings;
         if (transaction.rules().checksTables()) {
             endings = hasSwept(row, own, namesakes) ? open.endings() : filter(open.endings(), listed::confirms);

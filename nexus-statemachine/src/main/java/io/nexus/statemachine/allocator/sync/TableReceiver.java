@@ -1,5 +1,6 @@
 package io.nexus.statemachine.allocator.sync;
 
+import static io.nexus.statemachine.allocator.session.Loops.any;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
 import io.nexus.statemachine.allocator.state.BatchTransaction;
@@ -129,7 +130,27 @@ final class TableReceiver {
     private ClaimSweeper.Reading reading(SyncRow row, TableToken token, TablePageRow listed) {
         TableChecks.Position denial = row.checks().denial();
         return new ClaimSweeper.Reading(
-                key.gateway(), token, listed, !token.precedes(denial.incarnation(), denial.seq()));
+                key.gateway(), token, listed, !token.precedes(denial.incarnation(), denial.seq()), poolsOwedByOthers());
+    }
+
+    /**
+     * Returns the pools of the other BNGs that have called since an unscheduled table became due from them, for example by a restart or a
+     * wider scope. Such a BNG may be a standby with sessions that the pools do not know. One that uploads no table counts for ten minutes.
+     */
+    RoaringBitmap poolsOwedByOthers() {
+        RoaringBitmap owed = new RoaringBitmap();
+        if (transaction.rules().awaitsTablesOfStandbys()) {
+            long now = transaction.clockMillis();
+            for (SyncRow other : rows.all()) {
+                if (other.completeAtMillis() < other.wantedAtMillis()
+                        && other.wantedAtMillis() <= other.caller().calledAtMillis()
+                        && now - other.wantedAtMillis() < TOKEN_MILLIS_MAX
+                        && !other.key().gateway().equals(key.gateway())) {
+                    owed.or(other.checks().pools());
+                }
+            }
+        }
+        return owed;
     }
 
     /** Continues the opt-in or the sweep of a complete table. Returns false if work remains. */
@@ -185,6 +206,9 @@ final class TableReceiver {
                 .completed(SyncHandler.instancesOf(covered), row.caller().process()));
         TableChecks checks = row.checks().askedAt(0).after(row.complete(), shrinkage(row, table));
         SyncRow completed = rows.close(new SyncRow(key, row.caller(), wantedAt, table, table, checks), Phase.DONE);
+        if (transaction.rules().awaitsTablesOfStandbys() && any(pools, pool -> needsSecondTable(completed, pool))) {
+            rows.put(completed.wantingTable(transaction.clockMillis()));
+        }
         for (PoolState pool : covered) {
             RoaringBitmap listed = Objects.requireNonNull(whole.units().get(pool.instance()));
             parts.awaited().onTable(pool, completed, listed, namesakes);
@@ -192,6 +216,12 @@ final class TableReceiver {
                 transaction.guard().usedBy(pool, Bng.ofApi(key.gateway()), key.tenant(), true);
             }
         }
+    }
+
+    /** True if the BNG has listed addresses of the pool before the pool entered its scope. One table that lacks them may be wrong. */
+    private static boolean needsSecondTable(SyncRow row, PoolState pool) {
+        return row.tablesAfter(pool.instance(), 0) < 2
+                && !row.unplacedRanges().overlapping(pool.entry().spec()).isEmpty();
     }
 
     /** A restart explains a table that lacks most sessions. Otherwise the BNG may have a fault, which the operator should see. */
