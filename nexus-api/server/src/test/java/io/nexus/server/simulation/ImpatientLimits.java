@@ -28,6 +28,8 @@ final class ImpatientLimits implements Limits {
     /** When the first report of each session of a connection was committed. */
     private final Map<Connection, Map<String, Long>> committedMillis = new HashMap<>();
 
+    private final Map<Connection, Long> lastCommitMillis = new HashMap<>();
+
     /** The connections with a session whose first report may have missed a lease. */
     private final Set<Connection> mayBeUnlisted = new HashSet<>();
 
@@ -56,6 +58,13 @@ final class ImpatientLimits implements Limits {
         if (inference == null && !use.line.equals(seen.leases().latest(use.address).line)) {
             inference = use.whyLeaseEnded; // another line has held the address since the session's own lease ended
         }
+        if (inference == null
+                && use.whyLeaseEnded == Exemption.MISSED_START
+                && row != null
+                && row.suspicion() != null
+                && isRolledBackUnheard(use)) {
+            return Exemption.MISSED_START;
+        }
         boolean isByStop = loop.cause() != null && loop.cause().isStop();
         if (inference == null
                 && isByStop
@@ -70,6 +79,16 @@ final class ImpatientLimits implements Limits {
             run.trace().reached(Scenario.LIVE_LEASE_ENDED_BY_ACCOUNTING_ON);
         }
         return inference;
+    }
+
+    /** True if a login of the line ends the lease that it has begun, and no report has been committed since the session lost its own. */
+    private boolean isRolledBackUnheard(AddressUse use) {
+        Packet cause = loop.cause();
+        return cause != null
+                && cause.isAccessRequest()
+                && use.line.equals(cause.line())
+                && receivedMillis.get(cause) <= seen.leases().latest(use.address).beganMillis
+                && lastCommitMillis.getOrDefault(use.connection, 0L) < use.leaseEndedMillis;
     }
 
     /** A node must answer each Interim-Update of a session whose first report has reached its replica. */
@@ -182,6 +201,7 @@ final class ImpatientLimits implements Limits {
             committedMillis
                     .computeIfAbsent(packet.line().connection(), first -> new HashMap<>())
                     .putIfAbsent(packet.sessionId(), loop.now());
+            lastCommitMillis.put(packet.line().connection(), loop.now());
             unconfirmed.committed(packet, receivedMillis.get(packet));
         }
     }

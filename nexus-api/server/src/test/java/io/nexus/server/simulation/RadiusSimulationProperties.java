@@ -90,6 +90,14 @@ class RadiusSimulationProperties {
                 .isEmpty();
     }
 
+    /** A Stop has ended the lease of a running session, and a further login of its line is rolled back. */
+    @Test
+    void rollbackAfterAMissedStart_leavesTheAddressSuspect() {
+        assertThat(RadiusSimulation.run(Setup.of(94_591_594, Population.ORDINARY))
+                        .failures())
+                .isEmpty();
+    }
+
     /** Whether a run rolls back its disks depends on its traffic, so this takes the first such run among the disaster seeds. */
     @Test
     void classAttribute_provesThatDisksWereRolledBack() {
