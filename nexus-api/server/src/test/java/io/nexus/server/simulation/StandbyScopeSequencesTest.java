@@ -55,7 +55,7 @@ final class StandbyScopeSequencesTest {
         }
         call(key, ApiRequest.sync("standby", "first", null));
 
-        sendTables(Limits.NONE, "failed", 3);
+        sendTables(Limits.NONE, "failed", 2);
         assertThat(newcomer().refusal()).isEqualTo(Reason.POOL_EXHAUSTED);
 
         sendTables(key, "standby", 1, ann);
@@ -96,14 +96,15 @@ final class StandbyScopeSequencesTest {
     }
 
     @Test
-    void releasedBng_delaysNothing() {
-        Allocation ann = allocateAtFailedBng();
+    void furtherRequestForTheTable_doesNotEndTheWait() {
+        allocateAtFailedBng();
         call(Limits.NONE, ApiRequest.sync("standby", "first", null));
-        call(Limits.NONE, ApiRequest.releaseGateway("standby", pool));
+        SimulatedNode node = cluster.nodes().get(0);
+        cluster.await(node.sync.requestTable("standby", node.context()));
 
         sendTables(Limits.NONE, "failed", 2);
 
-        assertThat(newcomer().address()).isEqualTo(ann.getIp());
+        assertThat(newcomer().refusal()).isEqualTo(Reason.POOL_EXHAUSTED);
     }
 
     /** Otherwise a tenant could occupy the pool of another by listing its addresses. */

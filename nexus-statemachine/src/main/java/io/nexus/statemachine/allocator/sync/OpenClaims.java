@@ -11,13 +11,22 @@ import io.nexus.statemachine.rows.UnitRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.roaringbitmap.RoaringBitmap;
 
 /** Lists the claims that a BNG has to settle: by ending a session, or by saying whether it has one. */
 final class OpenClaims {
     private final List<SyncCommand.Ending> endings = new ArrayList<>();
     private final List<Prefix> asked = new ArrayList<>();
+    private final boolean isCutShort;
 
-    OpenClaims(BatchTransaction transaction, String gateway, List<PoolState> pools) {
+    /** @param owedPools the pools in which no answer frees an address yet. They come last, so that they delay no other pool. */
+    OpenClaims(BatchTransaction transaction, String gateway, List<PoolState> pools, RoaringBitmap owedPools) {
+        add(transaction, gateway, filter(pools, pool -> !owedPools.contains(pool.instance())));
+        isCutShort = asked.size() == SyncCommand.ASKED_MAX;
+        add(transaction, gateway, filter(pools, pool -> owedPools.contains(pool.instance())));
+    }
+
+    private void add(BatchTransaction transaction, String gateway, List<PoolState> pools) {
         for (PoolState pool : pools) {
             for (int bit : pool.bngs().claims().openOf(gateway).limit(SyncCommand.ASKED_MAX - asked.size())) {
                 long unit = Integer.toUnsignedLong(bit);
@@ -52,7 +61,8 @@ final class OpenClaims {
         return asked;
     }
 
+    /** True if further questions remain whose answers would settle something. */
     boolean isCutShort() {
-        return asked.size() == SyncCommand.ASKED_MAX;
+        return isCutShort;
     }
 }

@@ -292,15 +292,15 @@ public final class SyncHandler {
                 filter(
                         own,
                         pool -> !pool.lostWrites().isLearning()
-                                && !pool.lostWrites().precedesRepair(row.completeAtMillis())));
+                                && !pool.lostWrites().precedesRepair(row.completeAtMillis())),
+                receiver.poolsOwedByOthers());
         // The next call asks again if need be, so that a BNG which answers every response cannot spin. After a first
         // denial, that pause also gives a BNG time to get over a fault.
         boolean asks = (page == null || page.asked().isEmpty()) && !receiver.hasDenied();
-        // Answers settle nothing while the BNG has a rival or another BNG owes a table, so hurrying them would not end.
+        // The answers of a rival settle nothing, so hurrying them would never end.
         boolean hasMoreQuestions = open.isCutShort()
                 && (asks || (page != null && !page.asked().isEmpty()))
-                && all(own, pool -> namesakes.mayFree(pool, transaction.rules(), now))
-                && !RoaringBitmap.intersects(receiver.poolsOwedByOthers(), instancesOf(own));
+                && all(own, pool -> namesakes.mayFree(pool, transaction.rules(), now));
         List<SyncCommand.Ending> endings;
         if (transaction.rules().checksTables()) {
             endings = hasSwept(row, own, namesakes) ? open.endings() : filter(open.endings(), listed::confirms);

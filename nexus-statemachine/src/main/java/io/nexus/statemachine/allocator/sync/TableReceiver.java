@@ -134,8 +134,8 @@ final class TableReceiver {
     }
 
     /**
-     * Returns the pools of the other BNGs that have called since an unscheduled table became due from them, for example by a restart or a
-     * wider scope. Such a BNG may be a standby with sessions that the pools do not know. One that uploads no table counts for ten minutes.
+     * Returns the pools of the other BNGs from which an unscheduled table is due, for example after a restart. Such a BNG may be a standby
+     * with sessions that the pools do not know. It may also be broken, so it counts only while it calls, and for ten minutes.
      */
     RoaringBitmap poolsOwedByOthers() {
         RoaringBitmap owed = new RoaringBitmap();
@@ -143,8 +143,8 @@ final class TableReceiver {
             long now = transaction.clockMillis();
             for (SyncRow other : rows.all()) {
                 if (other.completeAtMillis() < other.wantedAtMillis()
-                        && other.wantedAtMillis() <= other.caller().calledAtMillis()
                         && now - other.wantedAtMillis() < TOKEN_MILLIS_MAX
+                        && now - other.caller().calledAtMillis() < SyncCommand.OUTAGE_MILLIS
                         && !other.key().gateway().equals(key.gateway())) {
                     owed.or(other.checks().pools());
                 }

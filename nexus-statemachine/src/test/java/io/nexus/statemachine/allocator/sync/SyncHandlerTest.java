@@ -16,6 +16,7 @@ import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.TableToken;
@@ -30,6 +31,29 @@ final class SyncHandlerTest {
     private final ClaimSegment pool = new ClaimSegment();
     private final TestSegment segment = pool.segment;
     private final TestBng bng = pool.bng("bng-1");
+
+    @Test
+    void denialsThatAwaitAnotherBngsTable_leaveRoomForTheQuestionsOfOtherPools() {
+        ClaimSegment large = new ClaimSegment(ClaimSegment.spec("10.0.0.0/22", 120, HoldPolicy.SOFT, 0));
+        large.segment.with(2, ClaimSegment.spec("10.1.0.0/30", 120, HoldPolicy.SOFT, 0));
+        TestBng restarted = large.bng("bng-1");
+        restarted.list();
+        for (int user = 0; user < SyncCommand.ASKED_MAX; user++) {
+            restarted.allocate("user-" + user);
+        }
+        large.segment.apply(
+                new SyncCommand.Call("standby", 0, 1, List.of(ClaimSegment.POOL), null, FeatureLevel.LEVEL_5));
+        restarted.list();
+        Allocation ann = TestBng.granted(restarted.send(new Command.Allocate(
+                2, Identity.of("ann"), TestSegment.NO_MAC, null, null, 0, restarted.attachment())));
+        large.releaseByOperator(ann);
+
+        Outcome.Synchronized response = restarted.call();
+
+        assertThat(response.asked()).hasSize(SyncCommand.ASKED_MAX).contains(ann.prefix());
+        assertThat(response.endings()).hasSize(1);
+        assertThat(response.hasBacklog()).isFalse();
+    }
 
     /** Each process knows only its own sessions, so the second cannot say that a session of the first has ended. */
     @Test
