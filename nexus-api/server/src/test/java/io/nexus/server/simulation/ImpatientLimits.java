@@ -197,7 +197,7 @@ final class ImpatientLimits implements Limits {
         if (!packet.isAccessRequest()
                 && answer.refusal() == null
                 && packet.isOfRunningSession()
-                && !hasFormerRemoteId(packet)) {
+                && !packet.hasFormerRemoteId()) {
             committedMillis
                     .computeIfAbsent(packet.line().connection(), first -> new HashMap<>())
                     .putIfAbsent(packet.sessionId(), loop.now());
@@ -217,12 +217,6 @@ final class ImpatientLimits implements Limits {
         return committedMillis
                 .getOrDefault(report.line().connection(), Map.of())
                 .getOrDefault(report.sessionId(), Long.MAX_VALUE);
-    }
-
-    /** A report that a re-authentication with a new remote id has overtaken looks like another line's. */
-    private static boolean hasFormerRemoteId(Packet report) {
-        String current = report.line().remoteId();
-        return !report.attributes().getOrDefault(Bng.REMOTE_ID, current).equals(current);
     }
 
     /** True if the line is online with every address family, and no other login has had to take one of its addresses. */

@@ -94,6 +94,11 @@ record Packet(
         return connection != null && connection.bng().equals(bng) && connection.hasSession(sessionId());
     }
 
+    /** A report that a re-authentication with a new remote id has overtaken looks like another line's. */
+    boolean hasFormerRemoteId() {
+        return !attributes.getOrDefault(Bng.REMOTE_ID, line.remoteId()).equals(line.remoteId());
+    }
+
     /** Identifies the accounting session of a report, unless the BNG reuses its id. */
     String session() {
         return bng.name() + sessionId();

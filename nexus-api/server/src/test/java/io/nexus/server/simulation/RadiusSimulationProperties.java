@@ -98,6 +98,13 @@ class RadiusSimulationProperties {
                 .isEmpty();
     }
 
+    @Test
+    void startWithTheFormerRemoteId_withholdsTheAddress() {
+        assertThat(RadiusSimulation.run(Setup.of(301_605_094, Population.ORDINARY))
+                        .failures())
+                .isEmpty();
+    }
+
     /** Whether a run rolls back its disks depends on its traffic, so this takes the first such run among the disaster seeds. */
     @Test
     void classAttribute_provesThatDisksWereRolledBack() {
