@@ -76,9 +76,13 @@ final class PppoeNas implements AutoCloseable {
         boots++;
         endedByTest.clear();
         Files.createFile(Files.createDirectories(dir()).resolve("sessions"));
+        Path library = dir().resolve("full-xstate.so");
+        runOnRouter("cc -O2 -shared -fPIC -o '%s' '%s' -ldl".formatted(library, RESOURCES.resolve("full-xstate.c")));
         daemons.add(Daemon.onHost(
                 uplink.router(),
                 dir().resolve("console"),
+                "env",
+                "LD_PRELOAD=" + library,
                 "linux.uml",
                 "mem=192M",
                 "rootfstype=hostfs",
