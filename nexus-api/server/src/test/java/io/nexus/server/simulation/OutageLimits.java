@@ -3,9 +3,7 @@ package io.nexus.server.simulation;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.UnitRow;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The limits of an {@link OutageSchedule}. */
@@ -13,8 +11,8 @@ final class OutageLimits implements Limits {
     private final Run run;
     private final ApparentIntervals intervals = new ApparentIntervals();
 
-    /** The running sessions of which only a Start with the line's former remote id has been committed. */
-    private final Map<Connection, Set<String>> overtaken = new HashMap<>();
+    /** Tells for each session whether all its committed reports were Starts that a similar line could have sent. */
+    private final Map<Connection, Map<String, Boolean>> isAmbiguous = new HashMap<>();
 
     OutageLimits(Run run) {
         this.run = run;
@@ -26,22 +24,25 @@ final class OutageLimits implements Limits {
             intervals.committed(packet, run.loop().now());
         }
         if (!packet.isAccessRequest() && answer.refusal() == null && packet.isOfRunningSession()) {
-            Set<String> ids = overtaken.computeIfAbsent(packet.line().connection(), first -> new HashSet<>());
-            if (packet.isStart() && packet.hasFormerRemoteId()) {
-                ids.add(packet.sessionId());
-            } else {
-                ids.remove(packet.sessionId());
-            }
+            boolean mayBeOfOtherLine = packet.isStart()
+                    && packet.hasFormerRemoteId()
+                    && packet.addresses().isEmpty()
+                    && !packet.attributes().containsKey("NAS-Port");
+            isAmbiguous
+                    .computeIfAbsent(packet.line().connection(), first -> new HashMap<>())
+                    .merge(packet.sessionId(), mayBeOfOtherLine, Boolean::logicalAnd);
         }
     }
 
     @Override
     public @Nullable Exemption ofLeaseEnd(AddressUse use, @Nullable UnitRow row) {
+        Map<String, Boolean> sessions = isAmbiguous.getOrDefault(use.connection, Map.of());
         if (row instanceof FormerRow former
                 && former.withholding() != null
                 && run.loop().cause() != null
                 && run.loop().cause().isStop()
-                && use.connection.sessionIds().allMatch(overtaken.getOrDefault(use.connection, Set.of())::contains)) {
+                && use.line.equals(run.loop().cause().line())
+                && use.connection.sessionIds().allMatch(id -> sessions.getOrDefault(id, false))) {
             return Exemption.UNREPORTED_SESSION;
         }
         boolean hasExpiredAsSuspect = run.loop().cause() == null && row != null && row.suspicion() != null;
