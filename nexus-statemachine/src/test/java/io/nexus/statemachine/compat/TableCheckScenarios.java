@@ -151,7 +151,7 @@ final class TableCheckScenarios {
         standby.call();
         failed.sendTable();
         failed.sendTable();
-        s.maybeOneOf(() -> standby.sendTable(jane), standby::sendTable, () -> s.pause(30, 29));
+        s.maybeOneOf(() -> standby.sendTable(jane), standby::sendTable, () -> s.pause(60, 59));
         failed.sendTable();
         jane.of("newcomer").at("bng-3").allocate();
     }

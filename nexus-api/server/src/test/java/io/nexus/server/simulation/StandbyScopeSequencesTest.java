@@ -17,6 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A failed BNG restarts and denies a session, while the pool lacks the table of its standby. The pool has one address. */
 final class StandbyScopeSequencesTest {
@@ -28,7 +29,8 @@ final class StandbyScopeSequencesTest {
             PoolSize.SMALL,
             random -> new Model(false, true, Set.of(), false, false),
             random -> Faults.NONE));
-    private final SimulatedCluster cluster = new SimulatedCluster(run, new Outages(run));
+    private final Outages outages = new Outages(run);
+    private final SimulatedCluster cluster = new SimulatedCluster(run, outages);
     private final String pool = create(0);
     private int requests;
 
@@ -105,6 +107,23 @@ final class StandbyScopeSequencesTest {
         sendTables(Limits.NONE, "failed", 2);
 
         assertThat(newcomer().refusal()).isEqualTo(Reason.POOL_EXHAUSTED);
+    }
+
+    /** The failed BNG may be the first to call again. */
+    @ParameterizedTest
+    @ValueSource(ints = {45, 200, 900})
+    void outageOfTheSegment_doesNotEndTheWait(int seconds) {
+        Allocation ann = allocateAtFailedBng();
+        call(Limits.NONE, ApiRequest.sync("standby", "first", null));
+        outages.failOver(cluster.pool(pool).segment(), seconds * 1_000L);
+        cluster.run(seconds * 1_000L);
+
+        sendTables(Limits.NONE, "failed", 3);
+        assertThat(newcomer().refusal()).isEqualTo(Reason.POOL_EXHAUSTED);
+
+        sendTables(Limits.NONE, "standby", 1);
+        sendTables(Limits.NONE, "failed", 1);
+        assertThat(newcomer().address()).isEqualTo(ann.getIp());
     }
 
     /** Otherwise a tenant could occupy the pool of another by listing its addresses. */

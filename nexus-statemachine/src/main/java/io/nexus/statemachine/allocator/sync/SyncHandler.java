@@ -132,6 +132,7 @@ public final class SyncHandler {
         return transaction.rules().checksTables()
                 && now - row.caller().calledAtMillis() > 2 * SyncCommand.OUTAGE_MILLIS
                 && row.unplacedRanges().ranges().isEmpty()
+                && !TableReceiver.owesTable(row, transaction)
                 && !hasClaims(row);
     }
 

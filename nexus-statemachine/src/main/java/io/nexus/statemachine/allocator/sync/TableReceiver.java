@@ -9,6 +9,7 @@ import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.command.SyncCommand.PageResult;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.TableToken;
+import io.nexus.statemachine.rows.ExpiryGuardRow;
 import io.nexus.statemachine.rows.SyncRow;
 import io.nexus.statemachine.rows.SyncRow.Differences;
 import io.nexus.statemachine.rows.SyncRow.Phase;
@@ -134,23 +135,36 @@ final class TableReceiver {
     }
 
     /**
-     * Returns the pools of the other BNGs from which an unscheduled table is due, for example after a restart. Such a BNG may be a standby
-     * with sessions that the pools do not know. It may also be broken, so it counts only while it calls, and for ten minutes.
+     * Returns the pools of the other BNGs that {@linkplain #owesTable owe a table}, unless they have fallen silent. Their silence counts only
+     * since the caller's own table last became due, because both BNGs may have been unable to reach the segment before.
      */
     RoaringBitmap poolsOwedByOthers() {
         RoaringBitmap owed = new RoaringBitmap();
-        if (transaction.rules().awaitsTablesOfStandbys()) {
-            long now = transaction.clockMillis();
-            for (SyncRow other : rows.all()) {
-                if (other.completeAtMillis() < other.wantedAtMillis()
-                        && now - other.wantedAtMillis() < TOKEN_MILLIS_MAX
-                        && now - other.caller().calledAtMillis() < SyncCommand.OUTAGE_MILLIS
-                        && !other.key().gateway().equals(key.gateway())) {
-                    owed.or(other.checks().pools());
-                }
+        long reachableSince = rows.get(key).wantedAtMillis();
+        for (SyncRow other : rows.all()) {
+            long silentSince = Math.max(other.caller().calledAtMillis(), reachableSince);
+            if (owesTable(other, transaction)
+                    && transaction.clockMillis() - silentSince < 2 * SyncCommand.OUTAGE_MILLIS
+                    && !other.key().gateway().equals(key.gateway())) {
+                owed.or(other.checks().pools());
             }
         }
         return owed;
+    }
+
+    /**
+     * True if an unscheduled table is due from the BNG, for example after a restart. It may be a standby with sessions that the pools do not
+     * know. It may also be broken, so it counts for ten minutes, which begin again after an outage of the segment.
+     */
+    static boolean owesTable(SyncRow row, BatchTransaction transaction) {
+        if (row.completeAtMillis() >= row.wantedAtMillis()
+                || !transaction.rules().awaitsTablesOfStandbys()) {
+            return false;
+        }
+        long now = transaction.clockMillis();
+        ExpiryGuardRow guard = Objects.requireNonNull(transaction.guard().row());
+        boolean followsOutage = now - guard.outageEndedMillis() < TOKEN_MILLIS_MAX;
+        return (followsOutage ? guard.outageBeganMillis() : now) - row.wantedAtMillis() < TOKEN_MILLIS_MAX;
     }
 
     /** Continues the opt-in or the sweep of a complete table. Returns false if work remains. */
