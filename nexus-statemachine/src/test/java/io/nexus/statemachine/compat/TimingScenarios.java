@@ -24,6 +24,7 @@ final class TimingScenarios {
     static Stream<CommandLog> logs() {
         return Stream.of(
                         Scenario.logs("stop-before-login", TimingScenarios::stopBeforeLogin),
+                        Scenario.logs("stop-before-unclaimed-login", TimingScenarios::stopBeforeUnclaimedLogin),
                         Scenario.logs("stop-before-update", TimingScenarios::stopBeforeUpdate),
                         Scenario.logs("reused-session-id", TimingScenarios::reusedSessionId),
                         Scenario.logs("report-after-release", TimingScenarios::reportAfterRelease),
@@ -47,6 +48,22 @@ final class TimingScenarios {
         session.clockOffsetMillis = s.oneOf(List.of(30_000, 30_001, -2_000, -2_001));
         session.delayMillis = s.oneOf(List.of(0, 1_000, 1_001));
         session.stop();
+    }
+
+    /** The line redials and reuses its session id, so the second Start claims no login. */
+    private static void stopBeforeUnclaimedLogin(Scenario s) {
+        RadiusSession first = s.session(MAC);
+        first.loginHasId = false;
+        first.hasTimestamp = false;
+        first.logIn();
+        first.start();
+        s.pause(20);
+        RadiusSession second = first.next(first.id);
+        second.logIn();
+        s.usually(second::start);
+        s.pause(2);
+        first.delayMillis = s.oneOf(List.of(3_001, 3_000));
+        first.stop();
     }
 
     /** The Stop was held up, or the BNG's clock was set back during the session. */

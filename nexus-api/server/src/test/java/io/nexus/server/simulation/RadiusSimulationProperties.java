@@ -105,6 +105,13 @@ class RadiusSimulationProperties {
                 .isEmpty();
     }
 
+    @Test
+    void lateStopUnderAReusedId_endsNoLeaseInUse() {
+        assertThat(RadiusSimulation.run(Setup.of(346_691_031, Population.AMBIGUOUS))
+                        .failures())
+                .isEmpty();
+    }
+
     /** Whether a run rolls back its disks depends on its traffic, so this takes the first such run among the disaster seeds. */
     @Test
     void classAttribute_provesThatDisksWereRolledBack() {

@@ -273,7 +273,7 @@ public final class ReportHandler {
         boolean isFirst = result.previous() == null;
         boolean hasLoginAtBng =
                 input.rules.matcher().isAtBngOfLatestLogin(row.usage().sessions());
-        AccountingRule rule = judge(result);
+        AccountingRule rule = judge(tracker, result);
         announce(rule, lease);
         if (rule == AccountingRule.STOP_BEFORE_LOGIN) {
             matches.add(new LeaseMatch(subscriber, binding, login, false, true, hasLoginAtBng));
@@ -337,11 +337,13 @@ public final class ReportHandler {
         return input.rules.mayClaim(binding.line(), reference, candidates.isPortShared, hasOtherLease);
     }
 
-    private AccountingRule judge(SessionTracker.Result entry) {
+    private AccountingRule judge(SessionTracker tracker, SessionTracker.Result entry) {
         if (!report.is(Flag.STOP)) {
             return AccountingRule.SESSION_CONTINUES;
         }
-        return input.timer.isOlderThanLogin(entry) ? AccountingRule.STOP_BEFORE_LOGIN : AccountingRule.SESSION_ENDS;
+        return input.timer.isOlderThanLogin(entry, tracker.unclaimedLoginMillis(entry))
+                ? AccountingRule.STOP_BEFORE_LOGIN
+                : AccountingRule.SESSION_ENDS;
     }
 
     private void announce(Enum<?> rule, UnitState unit) {

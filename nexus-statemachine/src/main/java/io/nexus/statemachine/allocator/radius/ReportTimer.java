@@ -84,7 +84,7 @@ final class ReportTimer implements SessionTimer {
      * Such a Stop belongs to an earlier session with the same id, and was held up or comes from a replayed detail file.
      */
     @Override
-    public boolean isOlderThanLogin(SessionTracker.Result result) {
+    public boolean isOlderThanLogin(SessionTracker.Result result, long unclaimedLoginMillis) {
         SessionTiming before = result.previous() == null
                 ? SessionTiming.NONE
                 : result.previous().timing();
@@ -95,6 +95,7 @@ final class ReportTimer implements SessionTimer {
         boolean fitsLogin = loginAt != 0 && Math.abs(beganAtMillis - loginAt) < TRANSIT_MILLIS_MAX;
         long eventAt = fitsLogin ? nowMillis - timing.ageMillis() : latest;
         return latest < loginAt
+                || (transaction.rules().sparesUnclaimedLogins() && latest < unclaimedLoginMillis)
                 || eventAt < before.measuredAtMillis() - TRANSIT_MILLIS_MAX
                 || beganBeforeLogin(result, loginAt);
     }

@@ -125,7 +125,7 @@ final class SuspectReports {
                 input.rules, reference, sessions, binding, input.command.leaseSeconds(), transaction.clockMillis());
         boolean isEarlier = tracker.isOfEarlierLogin();
         SessionTracker.Result result = tracker.open(reference == Reference.NAMED);
-        if (isEarlier || input.timer.isOlderThanLogin(result)) {
+        if (isEarlier || input.timer.isOlderThanLogin(result, tracker.unclaimedLoginMillis(result))) {
             return;
         }
         tracker.close(result.session());

@@ -60,7 +60,7 @@ final class Level1ReportRules extends Level2ReportRules implements SessionTimer 
     }
 
     @Override
-    public boolean isOlderThanLogin(SessionTracker.Result result) {
+    public boolean isOlderThanLogin(SessionTracker.Result result, long unclaimedLoginMillis) {
         return false;
     }
 

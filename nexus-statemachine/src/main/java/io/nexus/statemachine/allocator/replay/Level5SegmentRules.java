@@ -35,6 +35,11 @@ class Level5SegmentRules extends SegmentRules {
     }
 
     @Override
+    public boolean sparesUnclaimedLogins() {
+        return false;
+    }
+
+    @Override
     public boolean withholdsWithoutProof() {
         return false;
     }

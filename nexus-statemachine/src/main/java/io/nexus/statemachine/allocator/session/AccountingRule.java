@@ -9,7 +9,7 @@ public enum AccountingRule {
      * packet is late.
      */
     STOPPED_SESSION_ID,
-    /** The Stop was sent before the login that it would end, so the lease stays. */
+    /** The Stop was sent before a login with which its session may have begun, so the lease stays. */
     STOP_BEFORE_LOGIN,
     /** The Stop ends the session, and the lease too if no other session uses it. */
     SESSION_ENDS,

@@ -81,6 +81,11 @@ public class SegmentRules {
         return true;
     }
 
+    /** A Stop ends no session that may have begun with a later login, although it has not claimed that login. */
+    public boolean sparesUnclaimedLogins() {
+        return true;
+    }
+
     /** An address whose session may still be running goes to no other user name, even if the pool has no other address. */
     public boolean withholdsWithoutProof() {
         return true;

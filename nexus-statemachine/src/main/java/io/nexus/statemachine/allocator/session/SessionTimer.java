@@ -6,8 +6,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Dates one report, and learns its session's interval from it. */
 public interface SessionTimer {
-    /** True if a Stop belongs to an earlier session with the same id. */
-    boolean isOlderThanLogin(SessionTracker.Result result);
+    /**
+     * True if a Stop belongs to an earlier session with the same id.
+     *
+     * @param unclaimedLoginMillis see {@link SessionTracker#unclaimedLoginMillis}
+     */
+    boolean isOlderThanLogin(SessionTracker.Result result, long unclaimedLoginMillis);
 
     /** True if the report does not show that its session was up at the same time as the other one. */
     boolean rulesOutOverlap(AccountingSession session, AccountingSession other);

@@ -98,6 +98,20 @@ public final class SessionTracker {
         return sessions.has(this::isAnonymousLogin);
     }
 
+    /**
+     * Returns the time of the latest login that still waits although the session has reported since, or 0. That report may have been the
+     * login's Start under a reused session id. Such a Start claims no login, because it looks like a retransmission.
+     */
+    public long unclaimedLoginMillis(Result result) {
+        long reportedAt =
+                result.previous() == null ? 0 : result.previous().timing().measuredAtMillis();
+        return sessions.matching(this::isAnonymousLogin).stream()
+                .mapToLong(AccountingSession::seenAtMillis)
+                .filter(loginAt -> loginAt <= reportedAt)
+                .max()
+                .orElse(0);
+    }
+
     /** Lists the session as open, and extends it. */
     public Result open(boolean mayClaim) {
         if (matcher.followsBundle()) { // the link may have reported before the lease knew its bundle
