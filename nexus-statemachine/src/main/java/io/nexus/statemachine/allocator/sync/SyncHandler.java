@@ -112,6 +112,7 @@ public final class SyncHandler {
             if (row.current().pages() > 0 && now - row.current().token().atMillis() > TableReceiver.TOKEN_MILLIS_MAX) {
                 rows.close(row, Phase.VOID);
             } else if (row.current().pages() == 0
+                    && !TableReceiver.owesTable(row, transaction) // a standby may have sessions without claims
                     && (guard.silentMillis(row.caller().calledAtMillis())
                                     > (hasClaims(row) ? patienceMillis : silenceMillis)
                             || isUnneeded(row))) {
@@ -132,7 +133,6 @@ public final class SyncHandler {
         return transaction.rules().checksTables()
                 && now - row.caller().calledAtMillis() > 2 * SyncCommand.OUTAGE_MILLIS
                 && row.unplacedRanges().ranges().isEmpty()
-                && !TableReceiver.owesTable(row, transaction)
                 && !hasClaims(row);
     }
 

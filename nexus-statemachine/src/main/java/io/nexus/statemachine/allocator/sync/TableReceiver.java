@@ -135,8 +135,8 @@ final class TableReceiver {
     }
 
     /**
-     * Returns the pools of the other BNGs that {@linkplain #owesTable owe a table}, unless they have fallen silent. Their silence counts only
-     * since the caller's own table last became due, because both BNGs may have been unable to reach the segment before.
+     * Returns the pools of the other BNGs that {@linkplain #owesTable owe a table}, unless they have fallen silent. The caller's own
+     * table becomes due when it calls after an outage, so the others' silence counts only from then.
      */
     RoaringBitmap poolsOwedByOthers() {
         RoaringBitmap owed = new RoaringBitmap();
@@ -163,6 +163,7 @@ final class TableReceiver {
         }
         long now = transaction.clockMillis();
         ExpiryGuardRow guard = Objects.requireNonNull(transaction.guard().row());
+        // For ten minutes after an outage, a table is owed if it was owed when the outage began.
         boolean followsOutage = now - guard.outageEndedMillis() < TOKEN_MILLIS_MAX;
         return (followsOutage ? guard.outageBeganMillis() : now) - row.wantedAtMillis() < TOKEN_MILLIS_MAX;
     }
