@@ -112,6 +112,13 @@ class RadiusSimulationProperties {
                 .isEmpty();
     }
 
+    @Test
+    void updateWithoutTheAddress_keepsTheLeaseAfterAFalseRestart() {
+        assertThat(RadiusSimulation.run(Setup.of(771_000_024, Population.ORDINARY))
+                        .failures())
+                .isEmpty();
+    }
+
     /** Whether a run rolls back its disks depends on its traffic, so this takes the first such run among the disaster seeds. */
     @Test
     void classAttribute_provesThatDisksWereRolledBack() {

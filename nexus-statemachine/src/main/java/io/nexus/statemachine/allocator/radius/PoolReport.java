@@ -66,7 +66,7 @@ final class PoolReport {
         this.pool = pool;
         this.command = command;
         this.isRecovering = lostUntilMillis >= transaction.clockMillis();
-        this.rules = RulesByLevel.of(report);
+        this.rules = RulesByLevel.of(report, transaction.rules());
         this.timer = rules.timer(timing -> new ReportTimer(transaction, pool, command, rules, timing, lostUntilMillis));
         this.named = rules.protectsUnavailableAddresses()
                 ? WidePrefixReports.withUnreservedUnits(pool, command.named())

@@ -1,11 +1,10 @@
 package io.nexus.statemachine.allocator.replay;
 
-import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.SessionReport;
 
 /** How feature level 3 differs in matching a report. */
-class Level3ReportMatcher extends ReportMatcher {
+class Level3ReportMatcher extends Level5ReportMatcher {
     Level3ReportMatcher(SessionReport report) {
         super(report);
     }

@@ -40,6 +40,11 @@ class Level5SegmentRules extends SegmentRules {
     }
 
     @Override
+    public boolean findsDroppedSessionsByLine() {
+        return false;
+    }
+
+    @Override
     public boolean withholdsWithoutProof() {
         return false;
     }

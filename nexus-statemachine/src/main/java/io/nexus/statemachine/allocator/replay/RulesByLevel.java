@@ -49,13 +49,17 @@ public final class RulesByLevel {
         };
     }
 
-    public static ReportRules of(SessionReport report) {
+    public static ReportRules of(SessionReport report, SegmentRules segment) {
         ReportTiming timing = report.timing();
         return switch (timing == null ? FeatureLevel.LEVEL_1 : timing.featureLevel()) {
             case FeatureLevel.LEVEL_1 -> new Level1ReportRules(report);
             case FeatureLevel.LEVEL_2 -> new Level2ReportRules(new Level2ReportMatcher(report));
             case FeatureLevel.LEVEL_3 -> new Level3ReportRules(new Level3ReportMatcher(report));
-            default -> new ReportRules(new ReportMatcher(report));
+            default ->
+                new ReportRules(
+                        segment.findsDroppedSessionsByLine()
+                                ? new ReportMatcher(report)
+                                : new Level5ReportMatcher(report));
         };
     }
 

@@ -49,7 +49,7 @@ public class ReportMatcher extends SessionMatcher {
         /** It names another address of the same kind, so the session does not use this one. */
         REPLACED;
 
-        boolean isNamed() {
+        public boolean isNamed() {
             return this == NAMED || this == TAGGED;
         }
     }
@@ -159,7 +159,7 @@ public class ReportMatcher extends SessionMatcher {
         return with.own.isEmpty()
                 ? report.bng().hasLabel(with.lease.attachment().gateway())
                 : any(with.own, session -> session.isAt(report.bng()))
-                        || (with.reference.isNamed() && wasTakenForEnded(with.lease, with.line));
+                        || wasTakenForEnded(with.lease, with.line, with.reference);
     }
 
     private boolean hasHoldersName(AllocationRow lease) {
@@ -282,7 +282,7 @@ public class ReportMatcher extends SessionMatcher {
     }
 
     /** True if an inference has dropped this device's sessions at the lease's BNG, and left only those at a former one. */
-    private boolean wasTakenForEnded(AllocationRow lease, AccessLine line) {
+    protected boolean wasTakenForEnded(AllocationRow lease, AccessLine line, Reference reference) {
         return lease.usage().doubtSinceMillis() != 0
                 && line.hasSameDevice(report.line())
                 && report.bng().hasLabel(lease.attachment().gateway());

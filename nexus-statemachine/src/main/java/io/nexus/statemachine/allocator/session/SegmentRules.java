@@ -86,6 +86,11 @@ public class SegmentRules {
         return true;
     }
 
+    /** A session that a lease has dropped by inference finds the lease again even if its reports do not name the address. */
+    public boolean findsDroppedSessionsByLine() {
+        return true;
+    }
+
     /** An address whose session may still be running goes to no other user name, even if the pool has no other address. */
     public boolean withholdsWithoutProof() {
         return true;
