@@ -80,7 +80,7 @@ final class ReportTimer implements SessionTimer {
     }
 
     /**
-     * True if the report's event is older than a login that it would end, or much older than a report of its session.
+     * True if the report's event is older than a login with which its session may have begun, or much older than a report of that session.
      * Such a Stop belongs to an earlier session with the same id, and was held up or comes from a replayed detail file.
      */
     @Override

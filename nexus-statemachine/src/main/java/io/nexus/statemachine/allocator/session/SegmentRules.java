@@ -81,7 +81,7 @@ public class SegmentRules {
         return true;
     }
 
-    /** A Stop ends no session that may have begun with a later login, although it has not claimed that login. */
+    /** A Stop that is older than a waiting login ends no session that has reported since that login. */
     public boolean sparesUnclaimedLogins() {
         return true;
     }

@@ -103,9 +103,15 @@ public final class SessionTracker {
      * login's Start under a reused session id. Such a Start claims no login, because it looks like a retransmission.
      */
     public long unclaimedLoginMillis(Result result) {
-        long reportedAt =
-                result.previous() == null ? 0 : result.previous().timing().measuredAtMillis();
-        return sessions.matching(this::isAnonymousLogin).stream()
+        AccountingSession previous = result.previous();
+        if (previous == null) {
+            return 0;
+        }
+        // Acct-Delay-Time counts whole seconds, so it may date a retransmitted Start before its login.
+        long reportedAt = Math.min(previous.seenAtMillis(), previous.timing().measuredAtMillis() + MILLIS_PER_SECOND);
+        return sessions
+                .matching(login -> isAnonymousLogin(login) && (report.login() == 0 || login.login() == 0))
+                .stream()
                 .mapToLong(AccountingSession::seenAtMillis)
                 .filter(loginAt -> loginAt <= reportedAt)
                 .max()
