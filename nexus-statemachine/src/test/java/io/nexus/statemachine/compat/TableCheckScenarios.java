@@ -110,6 +110,7 @@ final class TableCheckScenarios {
                 "10.0.0.32/27",
                 List.of(new SyncCommand.Lister(
                         s.oneOf(List.of("bng-1", "bng-2")), 0, List.of(PoolSpecs.prefix("10.0.0.40"))))));
+        s.usually(other::call);
         s.pauseMillis(30_000, 29_999);
         s.maybeOneOf(awaited::call, john::releaseGateway, john.at("bng-2")::releaseGateway);
         s.usually(() -> other.sendTable(john));

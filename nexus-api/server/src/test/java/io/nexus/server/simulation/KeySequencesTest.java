@@ -31,7 +31,8 @@ class KeySequencesTest {
             PoolSize.SMALL,
             random -> new Model(false, true, Set.of(), false, false),
             random -> Faults.NONE));
-    private final SimulatedCluster cluster = new SimulatedCluster(run, new Outages(run));
+    private final Outages outages = new Outages(run);
+    private final SimulatedCluster cluster = new SimulatedCluster(run, outages);
     private final String pool =
             Isp.source(run, cluster, PoolSettings.DEFAULT, "v4", List.of("10.0.0.0/30"), 0, LEASE_SECONDS);
     private final Limits narrow = new Limits(List.of(pool), List.of(), List.of(), Grants.NONE, "");
@@ -104,6 +105,24 @@ class KeySequencesTest {
         sendTables(wide, 6);
 
         assertThat(newcomer().refusal()).isEqualTo(Reason.POOL_EXHAUSTED);
+    }
+
+    @Test
+    void namesakeThatCallsFirstAfterAnOutage_doesNotEndTheWaitOfAddedAddresses() {
+        Allocation ann =
+                call(narrow, ApiRequest.allocate("ann", pool, "a", true)).allocation();
+        Allocation outside =
+                ann.toBuilder().setSubscriberId("eve").setIp("10.0.0.4").build();
+        sendTables(narrow, 1, ann, outside);
+        grow();
+        outages.failOver(cluster.pool(pool).segment(), 60_000);
+        cluster.run(60_000);
+
+        sendTables(wide, 2);
+        assertThat(newcomer().refusal()).isNotNull();
+
+        sendTables(narrow, 1, ann, outside);
+        assertThat(newcomer().address()).isEqualTo("10.0.0.3");
     }
 
     @Test

@@ -35,6 +35,11 @@ class Level5SegmentRules extends SegmentRules {
     }
 
     @Override
+    public boolean awaitsScopesAfterOutage() {
+        return false;
+    }
+
+    @Override
     public boolean sparesUnclaimedLogins() {
         return false;
     }

@@ -81,6 +81,11 @@ public class SegmentRules {
         return true;
     }
 
+    /** An outage does not use up the time in which an awaited BNG can call before a key with another scope may speak for it. */
+    public boolean awaitsScopesAfterOutage() {
+        return true;
+    }
+
     /** A Stop that is older than a waiting login ends no session that has reported since that login. */
     public boolean sparesUnclaimedLogins() {
         return true;

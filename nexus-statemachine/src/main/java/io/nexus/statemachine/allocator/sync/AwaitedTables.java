@@ -4,6 +4,7 @@ import static io.nexus.statemachine.allocator.session.Loops.all;
 import static io.nexus.statemachine.allocator.session.Loops.any;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
+import io.nexus.statemachine.allocator.session.SegmentRules;
 import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.allocator.state.RowOverlay;
 import io.nexus.statemachine.command.SyncCommand;
@@ -91,10 +92,11 @@ record AwaitedTables(RowOverlay rows, long nowMillis) {
      * Notes the BNG's latest complete table, which has listed these units. A table that lacks one of the formerly unplaced
      * sessions may be wrong, so the pool then awaits a second one.
      */
-    void onTable(PoolState pool, SyncRow row, RoaringBitmap units, Namesakes namesakes) {
+    void onTable(PoolState pool, SyncRow row, RoaringBitmap units, Namesakes namesakes, SegmentRules rules) {
+        long reachableSince = rules.awaitsScopesAfterOutage() ? row.wantedAtMillis() : 0;
         stopAwaiting(pool, each -> {
             boolean hasAll = all(each.listed(), range -> units.contains(range.first(), range.last() + 1));
-            return speaksFor(each, pool, row, namesakes)
+            return speaksFor(each, pool, row, namesakes, reachableSince)
                     && row.tablesAfter(pool.instance(), each.sinceMillis()) >= (hasAll ? 1 : 2);
         });
     }
@@ -102,11 +104,13 @@ record AwaitedTables(RowOverlay rows, long nowMillis) {
     /**
      * True if the row is that of the awaited BNG. The BNG may have got a key with another scope, so its gateway id is enough once the
      * awaited scope has had three call intervals to reach the pool, and has not done so.
+     *
+     * @param reachableSince when the row's table last became due, as it does at the first call after an outage
      */
-    private boolean speaksFor(Awaited awaited, PoolState pool, SyncRow row, Namesakes namesakes) {
+    private boolean speaksFor(Awaited awaited, PoolState pool, SyncRow row, Namesakes namesakes, long reachableSince) {
         return awaited.bng().equals(row.key())
                 || (awaited.bng().gateway().equals(row.key().gateway())
-                        && nowMillis - awaited.sinceMillis() >= SyncCommand.OUTAGE_MILLIS
+                        && nowMillis - Math.max(awaited.sinceMillis(), reachableSince) >= SyncCommand.OUTAGE_MILLIS
                         && !any(
                                 namesakes.rivalsAt(pool.instance(), nowMillis),
                                 rival -> rival.key().equals(awaited.bng())));

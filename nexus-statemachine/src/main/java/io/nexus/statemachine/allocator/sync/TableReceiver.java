@@ -226,7 +226,7 @@ final class TableReceiver {
         }
         for (PoolState pool : covered) {
             RoaringBitmap listed = Objects.requireNonNull(whole.units().get(pool.instance()));
-            parts.awaited().onTable(pool, completed, listed, namesakes);
+            parts.awaited().onTable(pool, completed, listed, namesakes, transaction.rules());
             if (RoaringBitmap.andNotCardinality(pool.bngs().claims().unitsOf(key.gateway()), listed) == 0) {
                 transaction.guard().usedBy(pool, Bng.ofApi(key.gateway()), key.tenant(), true);
             }
