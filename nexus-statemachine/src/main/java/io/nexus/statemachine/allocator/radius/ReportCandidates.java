@@ -64,8 +64,11 @@ final class ReportCandidates {
             UnitState unitState = transaction.unit(pool, unit);
             return unitState.isAllocated() ? matcher.refine(unitState.row(), reference) : reference;
         });
-        isKnown =
-                any(references.entrySet(), each -> isOfSession(transaction.unit(pool, each.getKey()), each.getValue()));
+        isKnown = any(references.entrySet(), each -> {
+            UnitState unit = transaction.unit(pool, each.getKey());
+            return isOfSession(unit, each.getValue())
+                    && !matcher.mayBeOfSimilarDroppedSession(unit.row(), each.getValue());
+        });
         List<Long> fitting = filter(
                 List.copyOf(references.keySet()),
                 unit -> references.get(unit) == Reference.UNNAMED && fitsWithoutAddress(unit));

@@ -288,6 +288,15 @@ public class ReportMatcher extends SessionMatcher {
                 && report.bng().hasLabel(lease.attachment().gateway());
     }
 
+    /** True if a report without the address fits the lease only as a dropped session. It may then belong to another, ended lease as well. */
+    public boolean mayBeOfSimilarDroppedSession(AllocationRow lease, Reference reference) {
+        LeaseUsage.Binding binding = lease.usage().binding();
+        return !reference.isNamed()
+                && binding != null
+                && wasTakenForEnded(lease, binding.line(), reference)
+                && !any(ownSessions(lease), session -> session.isAt(report.bng()));
+    }
+
     /** A standby BNG continues a session without a login. A login that this lease does not list is a clone's. */
     protected boolean mayBeAtStandby(AccessLine line) {
         boolean hasLogin = report.login() != 0 || report.is(Flag.HAS_LOGIN_AT_BNG);

@@ -346,7 +346,7 @@ public final class ReportPlan {
                 new ReportMatcher(packet.report)::isSameSession);
     }
 
-    /** Returns the matcher that the leader uses too. */
+    /** Returns the matcher that the leader uses at the newest feature level. */
     ReportMatcher matcher() {
         return new ReportMatcher(packet.report);
     }
