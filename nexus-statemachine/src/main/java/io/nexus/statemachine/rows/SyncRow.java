@@ -30,6 +30,7 @@ public record SyncRow(
         TableChecks checks) {
     private static final int VERSION = 1;
     private static final int VERSION_CHECKS = 2;
+    private static final long OWED_MILLIS_MAX = 600_000;
 
     /** Identifies a BNG. Two tenants may use the same gateway id. */
     public record Key(String gateway, long tenant) {
@@ -64,6 +65,11 @@ public record SyncRow(
             return next == process
                     ? new Caller(process, nowMillis, otherCalledAtMillis, recent)
                     : new Caller(next, nowMillis, calledAtMillis, recent + 1);
+        }
+
+        /** Returns the state at the first call after two processes have fallen silent together. The other one gets time to call again, once. */
+        public static Caller firstOfTwo(long process, long nowMillis) {
+            return new Caller(process, nowMillis, nowMillis, SWITCHES_OF_RESTART);
         }
 
         /** True if no other process has called since shortly before this time, so that a table of this time has all sessions. */
@@ -141,6 +147,14 @@ public record SyncRow(
     /** Returns the time of the last complete table's token, or 0. */
     public long completeAtMillis() {
         return complete == null ? 0 : complete.token.atMillis();
+    }
+
+    /**
+     * True if an unscheduled table is due from the BNG, for example after a restart. The BNG may be a standby with sessions that the pools do not
+     * know. It may also be unable to upload a table, so it owes none once it has kept calling for ten minutes.
+     */
+    public boolean owesTable() {
+        return completeAtMillis() < wantedAtMillis && caller.calledAtMillis - wantedAtMillis < OWED_MILLIS_MAX;
     }
 
     /** Counts how many of the last two complete tables speak for the pool and were read after this time. */

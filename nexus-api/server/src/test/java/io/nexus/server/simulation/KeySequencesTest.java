@@ -20,6 +20,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fixed sequences of calls under the gateway id {@code a} with two scopes. The pool has one address, and both scopes reach it. */
 class KeySequencesTest {
@@ -123,6 +125,67 @@ class KeySequencesTest {
 
         sendTables(narrow, 1, ann, outside);
         assertThat(newcomer().address()).isEqualTo("10.0.0.3");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {19, 45, 200, 900})
+    void namesakeThatCallsFirstAfterAnOutage_freesNothingInARestoredPool(int seconds) {
+        Allocation ann =
+                call(narrow, ApiRequest.allocate("ann", pool, "a", true)).allocation();
+        restore();
+        for (int round = 0; round < 4; round++) {
+            call(narrow, ApiRequest.sync("a", "first", null));
+            sendTables(wide, 1);
+        }
+        outages.failOver(cluster.pool(pool).segment(), seconds * 1_000L);
+        cluster.run(seconds * 1_000L);
+
+        for (int round = 0; round < 3; round++) {
+            sendTables(wide, 1);
+            assertThat(newcomer().refusal()).isNotNull();
+        }
+
+        for (int round = 0; round < 4; round++) {
+            sendTables(narrow, 1, ann);
+            sendTables(wide, 1);
+        }
+        assertThat(cluster.learningPools()).isEmpty();
+        assertThat(newcomer().refusal()).isEqualTo(Reason.POOL_EXHAUSTED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"first", "second"})
+    void secondProcessThatCallsFirstAfterAnOutage_freesNothing(String lastBeforeOutage) {
+        call(wide, ApiRequest.allocate("ann", pool, "a", true));
+        for (int round = 0; round < 3; round++) {
+            call(wide, ApiRequest.sync("a", "first", null));
+            call(wide, ApiRequest.sync("a", "second", null));
+        }
+        call(wide, ApiRequest.sync("a", lastBeforeOutage, null));
+        outages.failOver(cluster.pool(pool).segment(), 60_000);
+        cluster.run(60_000);
+
+        sendTables(wide, 3);
+        assertThat(newcomer().refusal()).isEqualTo(Reason.POOL_EXHAUSTED);
+
+        sendTables(wide, 2);
+        assertThat(newcomer().refusal()).isNull();
+    }
+
+    @Test
+    void processThatCallsOnlyEveryMinute_freesAddressesOnceTheOtherHasStopped() {
+        call(wide, ApiRequest.allocate("ann", pool, "a", true));
+        for (int round = 0; round < 3; round++) {
+            call(wide, ApiRequest.sync("a", "second", null));
+            call(wide, ApiRequest.sync("a", "first", null));
+        }
+
+        for (int minute = 0; minute < 3; minute++) {
+            cluster.run(50_000);
+            sendTables(wide, 1);
+        }
+
+        assertThat(newcomer().refusal()).isNull();
     }
 
     @Test

@@ -93,8 +93,28 @@ final class StandbyScopeSequencesTest {
         }
         assertThat(newcomer().refusal()).isEqualTo(Reason.POOL_EXHAUSTED);
 
-        sendTables(Limits.NONE, "failed", 4);
+        for (int round = 0; round < 4; round++) {
+            call(Limits.NONE, ApiRequest.sync("standby", "first", null));
+            sendTables(Limits.NONE, "failed", 1);
+        }
         assertThat(newcomer().address()).isEqualTo(ann.getIp());
+    }
+
+    /** The log does not show an outage of under 90 seconds, because an idle segment has gaps of that length too. */
+    @ParameterizedTest
+    @ValueSource(ints = {45, 80, 200})
+    void outageOfTheSegment_doesNotUseUpTheTenMinutes(int seconds) {
+        allocateAtFailedBng();
+        for (int round = 0; round < 55; round++) {
+            call(Limits.NONE, ApiRequest.sync("standby", "first", null));
+            sendTables(Limits.NONE, "failed", 1);
+        }
+        outages.failOver(cluster.pool(pool).segment(), seconds * 1_000L);
+        cluster.run(seconds * 1_000L);
+
+        sendTables(Limits.NONE, "failed", 3);
+
+        assertThat(newcomer().refusal()).isEqualTo(Reason.POOL_EXHAUSTED);
     }
 
     @Test

@@ -49,7 +49,7 @@ public class SyncMutationTest {
                 HarmSearch.afterLoss(Variation.WRONG_TABLE)),
         NO_RIVALS(
                 "sync/Namesakes.java",
-                "isCalling(other, instance, millis)",
+                "silence.isCalling(other, instance, millis)",
                 "false",
                 HarmSearch.afterLoss(Variation.NAMESAKE, Variation.WRONG_TABLE)),
         NO_FOREIGN_POOLS(

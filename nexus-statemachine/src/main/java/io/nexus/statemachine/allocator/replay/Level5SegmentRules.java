@@ -35,7 +35,7 @@ class Level5SegmentRules extends SegmentRules {
     }
 
     @Override
-    public boolean awaitsScopesAfterOutage() {
+    public boolean excludesOutagesFromSilence() {
         return false;
     }
 

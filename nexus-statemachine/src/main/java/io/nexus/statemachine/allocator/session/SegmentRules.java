@@ -81,8 +81,8 @@ public class SegmentRules {
         return true;
     }
 
-    /** An outage does not use up the time in which an awaited BNG can call before a key with another scope may speak for it. */
-    public boolean awaitsScopesAfterOutage() {
+    /** A BNG that synchronizes does not count as silent because of an outage, so the first caller afterwards cannot free its addresses. */
+    public boolean excludesOutagesFromSilence() {
         return true;
     }
 

@@ -4,7 +4,6 @@ import static io.nexus.statemachine.allocator.session.Loops.all;
 import static io.nexus.statemachine.allocator.session.Loops.any;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
-import io.nexus.statemachine.allocator.session.SegmentRules;
 import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.allocator.state.RowOverlay;
 import io.nexus.statemachine.command.SyncCommand;
@@ -92,11 +91,10 @@ record AwaitedTables(RowOverlay rows, long nowMillis) {
      * Notes the BNG's latest complete table, which has listed these units. A table that lacks one of the formerly unplaced
      * sessions may be wrong, so the pool then awaits a second one.
      */
-    void onTable(PoolState pool, SyncRow row, RoaringBitmap units, Namesakes namesakes, SegmentRules rules) {
-        long reachableSince = rules.awaitsScopesAfterOutage() ? row.wantedAtMillis() : 0;
+    void onTable(PoolState pool, SyncRow row, RoaringBitmap units, Namesakes namesakes) {
         stopAwaiting(pool, each -> {
             boolean hasAll = all(each.listed(), range -> units.contains(range.first(), range.last() + 1));
-            return speaksFor(each, pool, row, namesakes, reachableSince)
+            return speaksFor(each, pool, row, namesakes)
                     && row.tablesAfter(pool.instance(), each.sinceMillis()) >= (hasAll ? 1 : 2);
         });
     }
@@ -104,10 +102,9 @@ record AwaitedTables(RowOverlay rows, long nowMillis) {
     /**
      * True if the row is that of the awaited BNG. The BNG may have got a key with another scope, so its gateway id is enough once the
      * awaited scope has had three call intervals to reach the pool, and has not done so.
-     *
-     * @param reachableSince when the row's table last became due, as it does at the first call after an outage
      */
-    private boolean speaksFor(Awaited awaited, PoolState pool, SyncRow row, Namesakes namesakes, long reachableSince) {
+    private boolean speaksFor(Awaited awaited, PoolState pool, SyncRow row, Namesakes namesakes) {
+        long reachableSince = namesakes.silence().reachableSinceMillis();
         return awaited.bng().equals(row.key())
                 || (awaited.bng().gateway().equals(row.key().gateway())
                         && nowMillis - Math.max(awaited.sinceMillis(), reachableSince) >= SyncCommand.OUTAGE_MILLIS

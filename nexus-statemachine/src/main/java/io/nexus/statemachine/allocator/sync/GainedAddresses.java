@@ -223,10 +223,18 @@ public final class GainedAddresses {
 
     private boolean haveApiBngsReported(PoolState pool, ReportWait wait) {
         return Math.max(wait.apiUntilMillis(), firstCallsEndMillis(pool, wait)) <= now
-                && !any(syncRows.all(), row -> Namesakes.isCalling(row, pool.instance(), now) && needsTable(pool, row))
+                && !any(syncRows.all(), row -> awaits(pool, row))
                 && all(
                         pool.bngs().claims().synchronizing(),
                         gateway -> any(syncRows.named(gateway), row -> !needsTable(pool, row)));
+    }
+
+    /** True if the pool's gained addresses wait for this BNG even if it has no claims there. */
+    boolean awaits(PoolState pool, SyncRow row) {
+        return needsTable(pool, row)
+                && row.checks().pools().contains(pool.instance())
+                && (BngSilence.SINCE_LAST_CALL.isCalling(row, pool.instance(), now)
+                        || BngSilence.hasCalledRecently(row, transaction));
     }
 
     /** A table can give a BNG leases in a new pool without any request. The other BNGs then still need time to call. */

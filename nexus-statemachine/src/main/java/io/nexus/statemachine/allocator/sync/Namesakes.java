@@ -32,21 +32,22 @@ import org.roaringbitmap.RoaringBitmap;
  * rivals therefore protects a BNG that synchronizes, until it has listed or requested an address.
  *
  * @param others the rows of the other scopes
+ * @param silence decides whether the other scopes keep calling
  */
-public record Namesakes(SyncRow.Key caller, List<SyncRow> others) {
+public record Namesakes(SyncRow.Key caller, List<SyncRow> others, BngSilence silence) {
     /** Selects the other scopes from all rows with the caller's gateway id. */
-    public static Namesakes of(SyncRow.Key caller, List<SyncRow> named) {
-        return new Namesakes(caller, filter(named, row -> !row.key().equals(caller)));
+    static Namesakes of(SyncRow.Key caller, List<SyncRow> named, BngSilence silence) {
+        return new Namesakes(caller, filter(named, row -> !row.key().equals(caller)), silence);
+    }
+
+    /** Returns an instance for the rules about foreign and shared pools, which need no rows of other scopes. */
+    static Namesakes of(SyncRow.Key caller) {
+        return new Namesakes(caller, List.of(), BngSilence.SINCE_LAST_CALL);
     }
 
     /** Returns the others that reach the pool and have called since shortly before this time. */
     public List<SyncRow> rivalsAt(int instance, long millis) {
-        return filter(others, other -> isCalling(other, instance, millis));
-    }
-
-    static boolean isCalling(SyncRow row, int instance, long millis) {
-        return row.checks().pools().contains(instance)
-                && millis - row.caller().calledAtMillis() < SyncCommand.OUTAGE_MILLIS;
+        return filter(others, other -> silence.isCalling(other, instance, millis));
     }
 
     boolean isForeign(PoolState pool, SegmentRules rules) {
@@ -82,7 +83,7 @@ public record Namesakes(SyncRow.Key caller, List<SyncRow> others) {
     long aloneSinceMillis(RoaringBitmap pools, long nowMillis) {
         return others.stream()
                 .filter(other -> RoaringBitmap.intersects(pools, other.checks().pools()))
-                .mapToLong(other -> other.caller().calledAtMillis() + SyncCommand.OUTAGE_MILLIS)
+                .mapToLong(other -> silence.sinceMillis(other) + SyncCommand.OUTAGE_MILLIS)
                 .filter(millis -> millis <= nowMillis)
                 .max()
                 .orElse(0);

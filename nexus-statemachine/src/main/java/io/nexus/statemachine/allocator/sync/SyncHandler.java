@@ -112,7 +112,7 @@ public final class SyncHandler {
             if (row.current().pages() > 0 && now - row.current().token().atMillis() > TableReceiver.TOKEN_MILLIS_MAX) {
                 rows.close(row, Phase.VOID);
             } else if (row.current().pages() == 0
-                    && !TableReceiver.owesTable(row, transaction) // a standby may have sessions without claims
+                    && !isAwaited(row)
                     && (guard.silentMillis(row.caller().calledAtMillis())
                                     > (hasClaims(row) ? patienceMillis : silenceMillis)
                             || isUnneeded(row))) {
@@ -126,6 +126,12 @@ public final class SyncHandler {
                     pool, each -> pool.isSealed() || guard.silentMillis(each.sinceMillis()) > patienceMillis);
         }
         guard.endCommand();
+    }
+
+    /** A BNG has sessions without claims until its tables list them. Its row has to outlast an outage, or nothing would await those tables. */
+    private boolean isAwaited(SyncRow row) {
+        return BngSilence.hasCalledRecently(row, transaction)
+                && (row.owesTable() || any(state.pools.values(), pool -> gained.awaits(pool, row)));
     }
 
     /** True for a silent BNG that has no session. Its row would use up one of the limited places, as with a pod's changing name. */
@@ -148,7 +154,7 @@ public final class SyncHandler {
         // Some requests do not state their scope, so the row may be that of a namesake without limits.
         boolean hasCalled = row != null
                 && now - row.caller().calledAtMillis() < TableSchedule.INTERVAL_MILLIS
-                && !Namesakes.of(row.key(), List.of()).isForeign(pool, transaction.rules());
+                && !Namesakes.of(row.key()).isForeign(pool, transaction.rules());
         boolean synchronizes = caller.synchronizes() || pool.bngs().claims().synchronizes(gateway) || hasCalled;
         if (synchronizes) {
             learning.tables(pool).onSync(gateway, true);
@@ -234,12 +240,13 @@ public final class SyncHandler {
      * if nothing changes.
      */
     private boolean forgetSilentScopes(PoolState pool, String gateway) {
-        List<SyncRow> calling = filter(rows.named(gateway), row -> Namesakes.isCalling(row, pool.instance(), now));
+        List<SyncRow> calling =
+                filter(rows.named(gateway), row -> BngSilence.SINCE_LAST_CALL.isCalling(row, pool.instance(), now));
         if (calling.size() != 1) {
             return false;
         }
         SyncRow caller = calling.get(0);
-        Namesakes namesakes = Namesakes.of(caller.key(), List.of());
+        Namesakes namesakes = Namesakes.of(caller.key());
         if (!namesakes.isShared(pool) || namesakes.isForeign(pool, transaction.rules())) {
             return false;
         }
@@ -268,8 +275,8 @@ public final class SyncHandler {
         }
         RoaringBitmap reached =
                 state.recovery.rejectsAllPools() ? new RoaringBitmap() : state.syncPools.open(call.pools());
-        Namesakes namesakes = Namesakes.of(key, rows.named(call.gateway()));
         SyncRow called = called(key, call.process(), commandId);
+        Namesakes namesakes = Namesakes.of(key, rows.named(call.gateway()), BngSilence.seenBy(called, transaction));
         boolean isRoutine = isRoutine(call, called, namesakes, reached);
         List<PoolState> pools =
                 isRoutine ? state.syncPools.relevantTo(call.gateway(), reached) : state.syncPools.statesOf(reached);
@@ -347,9 +354,13 @@ public final class SyncHandler {
             Table first = Table.begin(0, token(commandId), Phase.OPTING_IN);
             return new SyncRow(key, new SyncRow.Caller(process, now, 0, 0), now, first, null, TableChecks.NONE);
         }
-        SyncRow.Caller caller = row.caller().after(process, now);
         boolean wasSilent = now - row.caller().calledAtMillis() > SyncCommand.OUTAGE_MILLIS;
-        boolean isBack = wasSilent || (process != row.caller().process() && !caller.hasRival());
+        boolean mayFollowOutage = mayFollowOutage(row);
+        SyncRow.Caller caller = mayFollowOutage && row.caller().hasRival()
+                ? SyncRow.Caller.firstOfTwo(process, now)
+                : row.caller().after(process, now);
+        boolean isBack =
+                wasSilent || mayFollowOutage || (process != row.caller().process() && !caller.hasRival());
         return new SyncRow(
                 key,
                 caller,
@@ -357,6 +368,21 @@ public final class SyncHandler {
                 row.current(),
                 row.complete(),
                 wasSilent ? row.checks().askedAt(0) : row.checks());
+    }
+
+    /**
+     * True if the BNG has missed a call, and another process or scope was calling under its id until then. The other may have called an
+     * interval earlier, so even a short outage could make it seem silent.
+     */
+    private boolean mayFollowOutage(SyncRow row) {
+        long calledAt = row.caller().calledAtMillis();
+        return now - calledAt > SyncCommand.CALL_INTERVAL_MILLIS * 3 / 2
+                && transaction.rules().excludesOutagesFromSilence()
+                && (row.caller().hasRival()
+                        || any(
+                                rows.named(row.key().gateway()),
+                                other -> !other.key().equals(row.key())
+                                        && calledAt - other.caller().calledAtMillis() < SyncCommand.OUTAGE_MILLIS));
     }
 
     /** Returns the row with the pools that this call reaches. The BNG's earlier tables say nothing about a further pool. */

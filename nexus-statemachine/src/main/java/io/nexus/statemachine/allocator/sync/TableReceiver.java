@@ -9,7 +9,6 @@ import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.command.SyncCommand.PageResult;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.TableToken;
-import io.nexus.statemachine.rows.ExpiryGuardRow;
 import io.nexus.statemachine.rows.SyncRow;
 import io.nexus.statemachine.rows.SyncRow.Differences;
 import io.nexus.statemachine.rows.SyncRow.Phase;
@@ -134,38 +133,19 @@ final class TableReceiver {
                 key.gateway(), token, listed, !token.precedes(denial.incarnation(), denial.seq()), poolsOwedByOthers());
     }
 
-    /**
-     * Returns the pools of the other BNGs that {@linkplain #owesTable owe a table}, unless they have fallen silent. The caller's own
-     * table becomes due when it calls after an outage, so the others' silence counts only from then.
-     */
+    /** Returns the pools of the other BNGs that {@linkplain SyncRow#owesTable owe a table}, unless they have fallen silent. */
     RoaringBitmap poolsOwedByOthers() {
         RoaringBitmap owed = new RoaringBitmap();
-        long reachableSince = rows.get(key).wantedAtMillis();
         for (SyncRow other : rows.all()) {
-            long silentSince = Math.max(other.caller().calledAtMillis(), reachableSince);
-            if (owesTable(other, transaction)
-                    && transaction.clockMillis() - silentSince < 2 * SyncCommand.OUTAGE_MILLIS
+            if (other.owesTable()
+                    && transaction.rules().awaitsTablesOfStandbys()
+                    && transaction.clockMillis() - namesakes.silence().sinceMillis(other)
+                            < 2 * SyncCommand.OUTAGE_MILLIS
                     && !other.key().gateway().equals(key.gateway())) {
                 owed.or(other.checks().pools());
             }
         }
         return owed;
-    }
-
-    /**
-     * True if an unscheduled table is due from the BNG, for example after a restart. It may be a standby with sessions that the pools do not
-     * know. It may also be broken, so it counts for ten minutes, which begin again after an outage of the segment.
-     */
-    static boolean owesTable(SyncRow row, BatchTransaction transaction) {
-        if (row.completeAtMillis() >= row.wantedAtMillis()
-                || !transaction.rules().awaitsTablesOfStandbys()) {
-            return false;
-        }
-        long now = transaction.clockMillis();
-        ExpiryGuardRow guard = Objects.requireNonNull(transaction.guard().row());
-        // For ten minutes after an outage, a table is owed if it was owed when the outage began.
-        boolean followsOutage = now - guard.outageEndedMillis() < TOKEN_MILLIS_MAX;
-        return (followsOutage ? guard.outageBeganMillis() : now) - row.wantedAtMillis() < TOKEN_MILLIS_MAX;
     }
 
     /** Continues the opt-in or the sweep of a complete table. Returns false if work remains. */
@@ -226,7 +206,7 @@ final class TableReceiver {
         }
         for (PoolState pool : covered) {
             RoaringBitmap listed = Objects.requireNonNull(whole.units().get(pool.instance()));
-            parts.awaited().onTable(pool, completed, listed, namesakes, transaction.rules());
+            parts.awaited().onTable(pool, completed, listed, namesakes);
             if (RoaringBitmap.andNotCardinality(pool.bngs().claims().unitsOf(key.gateway()), listed) == 0) {
                 transaction.guard().usedBy(pool, Bng.ofApi(key.gateway()), key.tenant(), true);
             }

@@ -116,7 +116,7 @@ final class NamesakesTest {
         Allocation gone = ofOperator.allocate("gone");
 
         ofTenant.list(ann, gone);
-        pool.run(30, ofTenant);
+        pool.run(60, ofTenant); // the first pause looks like an outage, after which the other scope gets time to call
         ofTenant.list(ann);
         ofTenant.deny(gone);
 
@@ -137,6 +137,7 @@ final class NamesakesTest {
 
         assertThat(waive()).isEqualTo(Outcome.Accepted.CHANGED);
 
+        pool.run(30, ofTenant); // the other scope has called recently, so it gets time to call again
         assertThat(ofTenant.call().wantsTable()).isTrue();
         ofTenant.list(ann);
         ofTenant.deny(gone);

@@ -375,6 +375,38 @@ class GainedAddressesTest extends RadiusHttpTestBase {
         assertThat(allocate("flats", ",\"gateway_id\":\"bng-9\"").status()).isEqualTo(201);
     }
 
+    @ParameterizedTest
+    @CsvSource({"45, false", "200, false", "45, true", "200, true"})
+    void outage_doesNotEndTheWaitForTheTablesOfABngWithoutLeases(int seconds, boolean hasSentOne) {
+        distrustCluster();
+        http.pool("flats", "10.2.0.0/29", "\"ttl\":3600");
+        SyncCaller quick = new SyncCaller(http.cluster, "bng-9", "first");
+        SyncCaller slow = new SyncCaller(http.cluster, "bng-8", "first");
+        quick.call();
+        allocate("flats", ",\"gateway_id\":\"bng-9\"");
+        for (int round = 0; round < 5; round++) {
+            slow.call();
+            http.cluster.passSeconds(10);
+            quick.list();
+        }
+        if (hasSentOne) {
+            slow.list();
+        }
+        http.cluster.clockMillis.addAndGet(seconds * 1_000L);
+
+        quick.list();
+        http.cluster.passSeconds(1);
+        assertThat(allocate("flats", ",\"gateway_id\":\"bng-9\"").text("reason"))
+                .isEqualTo(WAITS);
+
+        for (int table = 0; table < 2; table++) {
+            slow.list();
+            quick.list();
+            http.cluster.passSeconds(1);
+        }
+        assertThat(allocate("flats", ",\"gateway_id\":\"bng-9\"").status()).isEqualTo(201);
+    }
+
     @Test
     void optedInBng_needsTwoTablesThatWereBegunAfterTheChange() {
         IntStream.range(0, 5).forEach(i -> user("p").up());

@@ -158,6 +158,7 @@ final class SyncCasesTest {
             node.pass(10);
         }
 
+        bng.call();
         bng.keepCalling(30);
         assertThat(bng.call().getTableWanted()).isTrue();
         bng.list(ann);
