@@ -191,6 +191,29 @@ final class SessionTableAlertsTest {
     }
 
     @Test
+    void addressThatAwaitsAStandby_namesIt_andNoAdviceEndsTheWait() {
+        Caller failed = nexus.bng("bng-1");
+        Caller standby = nexus.bng("bng-2");
+        failed.sendTable(sessions(5));
+        standby.call();
+        failed.sendTable();
+        failed.sendTable();
+
+        assertThat(nexus.get("explain?ip=10.0.0.2"))
+                .contains("awaits the session table of bng-2")
+                .doesNotContain("release-suspects");
+        assertThat(nexus.getAsTenant("homes", "explain?ip=10.0.0.2"))
+                .contains("awaits the session table of another BNG")
+                .doesNotContain("bng-2");
+        assertThat(nexus.http.allocate("bob", "homes").body())
+                .contains("POOL_EXHAUSTED", "5 addresses are withheld for BNG bng-1")
+                .doesNotContain("release-suspects");
+
+        standby.sendTable();
+        assertThat(nexus.get("explain?ip=10.0.0.2")).doesNotContain("standby");
+    }
+
+    @Test
     void gainedAddresses_areExplained_andRaiseAnAlertAfterAMinute() {
         Caller bng = nexus.bng("bng-1");
         bng.sendTable(Stream.concat(Stream.of(sessions(5)), Stream.of(session("cat", "homes", "10.0.0.9")))

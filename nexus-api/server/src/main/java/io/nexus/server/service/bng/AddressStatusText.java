@@ -156,13 +156,16 @@ public record AddressStatusText(PoolDirectory directory, Scope scope, Predicate<
                 : status.suspicion().name();
     }
 
-    /** Returns the empty text if no command ends the wait, or if the command would need a name that the caller may not know. */
+    /**
+     * Returns the empty text if no command ends the wait, or if the command would need a name that the caller may not know. A claim gets no
+     * command either, because a BNG that calls settles its claims by itself, and the wait may protect the session of a standby.
+     */
     private static String command(PoolEntry pool, UnitStatus status) {
         String id = pool.spec().id();
         String bng = status.bng();
         return switch (status.cause()) {
             // In a shrinking pool, the command frees only the addresses that the pool gives up.
-            case SUSPECT, CLAIM ->
+            case SUSPECT ->
                 pool.spec().extent().shrinksTo() != null
                         ? ""
                         : Remedy.nexus("pool release-suspects").operand(id).text();

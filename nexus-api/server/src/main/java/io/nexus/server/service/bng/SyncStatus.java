@@ -21,7 +21,7 @@ public record SyncStatus(
         Shrinkage shrinkage) {
     public static final SyncStatus NONE = new SyncStatus(0, false, TableSummary.NONE, false, 0, Shrinkage.NONE);
 
-    static final long SILENCE_MILLIS = 2 * SyncCommand.OUTAGE_MILLIS;
+    public static final long SILENCE_MILLIS = 2 * SyncCommand.OUTAGE_MILLIS;
 
     private static final long OVERDUE_MILLIS = TimeUnit.MINUTES.toMillis(2);
 

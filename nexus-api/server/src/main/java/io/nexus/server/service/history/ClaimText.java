@@ -2,14 +2,20 @@ package io.nexus.server.service.history;
 
 import io.nexus.cluster.common.Remedy;
 import io.nexus.server.service.access.Scope;
+import io.nexus.server.service.bng.SyncStatus;
 import io.nexus.server.service.directory.PoolDirectory;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.BngRow;
+import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.rows.SyncRow;
+import io.nexus.statemachine.storage.SegmentStore;
 import java.time.Instant;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -17,10 +23,11 @@ import java.util.stream.Stream;
  * Describes the claims of BNGs on the API on one address for {@code explain}: which BNG keeps the address, why it does, and which
  * command frees it.
  *
+ * @param rows those of the pool's segment
  * @param directory restricted to the reader's scope
  * @param nowMillis the lease clock of the pool's segment
  */
-record ClaimText(PoolEntry pool, PoolDirectory directory, Scope reader, long nowMillis) {
+record ClaimText(PoolEntry pool, SegmentStore rows, PoolDirectory directory, Scope reader, long nowMillis) {
     /** Like {@link #clauses}, but suggests no release for an ordinary session at a BNG that calls. */
     List<String> leaseClauses(List<Claim> claims, Identity holder) {
         return clauses(claims, holder, claim -> !isOrdinary(claim) || !isCalling(claim.gateway()));
@@ -69,13 +76,33 @@ record ClaimText(PoolEntry pool, PoolDirectory directory, Scope reader, long now
         return switch (claim.end()) {
             case NONE -> stateClause(claim, where);
             case UNLISTED_ONCE ->
-                "one table or answer of " + bng + " lacks the session, and a second one has to confirm that";
+                "one table or answer of " + bng + " lacks the session, and a second one has to confirm that"
+                        + possibleStandbys(claim);
             case UNLISTED -> "the session table of " + bng + " lacks the session";
             case UNPROVEN_RELEASE, GATEWAY_RELEASED, RELEASED ->
                 claim.isSynchronized()
                         ? "Nexus cannot tell whether the session" + where + " has ended, and asks at its next call"
                         : "a released session" + where + " may still be up";
         };
+    }
+
+    /** Names the other BNGs of the pool that keep calling and owe a table, because the second denial waits for them. */
+    private String possibleStandbys(Claim claim) {
+        SortedSet<String> names = new TreeSet<>();
+        rows.scan(RowKeys.allOf(RowKeys.SYNC), (key, value) -> {
+            SyncRow row = SyncRow.decode(value);
+            if (row.owesTable()
+                    && row.checks().pools().contains(pool.instance())
+                    && nowMillis - row.caller().calledAtMillis() < SyncStatus.SILENCE_MILLIS
+                    && !row.key().gateway().equals(claim.gateway())) {
+                names.add(reader.isUnlimited() ? row.key().gateway() : "another BNG");
+            }
+        });
+        return names.isEmpty()
+                ? ""
+                : "; a standby may have taken the session over, and Nexus awaits the session table of "
+                        + names.first()
+                        + (names.size() > 1 ? " and of " + (names.size() - 1) + " more" : "");
     }
 
     private static String stateClause(Claim claim, String where) {

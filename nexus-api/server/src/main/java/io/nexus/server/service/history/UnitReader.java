@@ -216,7 +216,7 @@ public final class UnitReader {
         ReservationRow reservation = reservationRow == null ? null : ReservationRow.decode(reservationRow);
         Claimant claimant = reservation == null ? null : reservation.claimant();
         UnitRow effective = row == null ? null : effectiveRow(pool, row, claimant != null);
-        ClaimText claims = new ClaimText(pool, directory, scope, clockMillis(pool));
+        ClaimText claims = new ClaimText(pool, store.segment(pool.segment()), directory, scope, clockMillis(pool));
         Description description = effective instanceof AllocationRow allocation
                 ? describeAllocation(allocation, claims, clockMillis(pool))
                 : effective instanceof FormerRow former
